@@ -3,9 +3,6 @@ package engine
 import (
 	"errors"
 	"fmt"
-	"strings"
-
-	"github.com/pando-go/pando/clusterd/engine/member"
 )
 
 // The reasons for which Step refuses an input. Nothing has changed then.
@@ -52,22 +49,6 @@ type OldUIDError struct{ Exceed uint64 } // the new UID must be greater than thi
 // Error returns the reason with the number to exceed.
 func (e *OldUIDError) Error() string {
 	return fmt.Sprintf("engine: UID must be greater than %x", e.Exceed)
-}
-
-// OutdatedError refuses to finalize an upgrade that is not complete.
-type OutdatedError struct {
-	Protocol uint32        // the version that was to be finalized
-	Members  []member.Node // the members that speak only older versions, sorted
-}
-
-// Error names the members.
-func (e *OutdatedError) Error() string {
-	names := make([]string, len(e.Members))
-	for i, n := range e.Members {
-		names[i] = n.Address
-	}
-	return fmt.Sprintf("members that do not support protocol version %d yet: %s; upgrade or remove them first",
-		e.Protocol, strings.Join(names, ", "))
 }
 
 // LimitError refuses a joiner for whom the downing strategy leaves no room: see
