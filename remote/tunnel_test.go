@@ -13,7 +13,6 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
-
 )
 
 // connect starts a system that has no listener. dials counts its connections.
