@@ -36,8 +36,6 @@ type Store interface {
 
 // Traits describes how a shard is stored.
 type Traits struct {
-	// Maps means that the store can hold the items of maps.
-	Maps bool
 	// Capped means that the whole shard is in memory, so its idempotency keys, timers, histories and feed
 	// have limits.
 	Capped bool
