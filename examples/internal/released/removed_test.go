@@ -9,7 +9,9 @@ import (
 // purpose. Each one that users can notice needs an upgrade step in the changelog. An entry consists of whole words
 // of a recorded line. A protobuf field is written as MESSAGE:NUMBER, and its number must be reserved.
 var removed = []string{
-	"clusterd/pandoctl backup",
+	"clusterd/pandoctl backup", "clusterd/pandoctl migrate", "clusterd/pandoctl -engine", "clusterd/pandoctl restore -engine",
+	"pando.groups.v1.Part", "pando.groups.v1.Got", "pando.groups.v1.Item:4", "pando.groups.v1.Item:5", // snapshots that are not in rows
+	"pando.examples.cql.Row", "pando.examples.cql.Cell", // package wide reads the same bytes
 }
 
 // isRemoved reports whether a recorded line mentions an entry of removed.

@@ -74,7 +74,7 @@ type shopNode struct {
 // start starts a node at a new address.
 func (s *shop) start(program string) shopNode {
 	ports := proctest.Ports(s.t, 3)
-	cmd := exec.Command(program, "-until-eof", "-postgres", s.url, "-listen", ports[0], "-http", ports[1], "-admin", ports[2])
+	cmd := exec.Command(program, "-until-eof", "-postgres", s.url, "-single", "-listen", ports[0], "-http", ports[1], "-admin", ports[2])
 	cmd.Env = []string{"PANDO_TOKEN=" + shopSecret}
 	_, err := cmd.StdinPipe()
 	s.check(err)
