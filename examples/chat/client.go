@@ -34,12 +34,13 @@ var errRefused = errors.New("refused")
 // frame holds the fields that are read from any frame of a server. A line has no type.
 type frame struct {
 	lineFrame
-	Type   string   `json:"type"`
-	Home   string   `json:"home"`
-	Epoch  string   `json:"epoch"`
-	Users  []string `json:"users"`
-	Joined []string `json:"joined"`
-	Left   []string `json:"left"`
+	Type     string   `json:"type"`
+	Home     string   `json:"home"`
+	Epoch    string   `json:"epoch"`
+	Users    []string `json:"users"`
+	Unlisted uint32   `json:"unlisted"`
+	Joined   []string `json:"joined"`
+	Left     []string `json:"left"`
 }
 
 // client is one user in one room. When its node dies, it reconnects through another one. Its lines
@@ -59,7 +60,7 @@ type client struct {
 	number  uint64
 	acked   uint64        // newest acknowledged line
 	shown   uint64        // newest line given to show
-	users   []string      // who is in the room
+	present frame         // the newest presence frame
 	changed chan struct{} // closed and replaced when one of these changes
 }
 
@@ -89,11 +90,11 @@ func (c *client) waitAcked(ctx context.Context) error {
 	return c.wait(ctx, func() bool { return len(c.pending) == 0 && c.shown >= c.acked })
 }
 
-// roomUsers lists who is in the room.
-func (c *client) roomUsers() []string {
+// presence returns the newest frame that lists who is in the room.
+func (c *client) presence() frame {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.users
+	return c.present
 }
 
 // wait calls ok, with the lock held, at each change until it returns true.
@@ -251,7 +252,7 @@ func (c *client) handleFrame(f frame) {
 	case f.Type == "error" && f.ID != "":
 		c.dropPending(f.ID)
 	case f.Type == "presence":
-		c.users = f.Users
+		c.present = f
 	case f.Type == "reset":
 		c.shown, c.acked = f.Seq, min(c.acked, f.Seq)
 	}

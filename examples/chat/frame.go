@@ -38,10 +38,11 @@ type roomFrame struct {
 
 // presenceFrame tells who is in the room, after each change.
 type presenceFrame struct {
-	Type   string   `json:"type"` // "presence"
-	Users  []string `json:"users"`
-	Joined []string `json:"joined"`
-	Left   []string `json:"left"`
+	Type     string   `json:"type"` // "presence"
+	Users    []string `json:"users"`
+	Unlisted uint32   `json:"unlisted,omitempty"` // users beyond maxListedUsers
+	Joined   []string `json:"joined"`
+	Left     []string `json:"left"`
 }
 
 // gapFrame tells that lines are missing here: the room went on from line Seq

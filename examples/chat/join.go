@@ -172,10 +172,18 @@ func presenceText(f frame) string {
 	switch {
 	case len(f.Left) > 0:
 		return "* " + printable(strings.Join(f.Left, ", ")) + " left"
-	case len(f.Joined) == len(f.Users):
-		return "* here: " + printable(strings.Join(f.Users, ", "))
+	case len(f.Joined) == len(f.Users), len(f.Joined) == 0:
+		return hereText(f)
 	}
 	return "* " + printable(strings.Join(f.Joined, ", ")) + " joined"
+}
+
+func hereText(f frame) string {
+	text := "* here: " + printable(strings.Join(f.Users, ", "))
+	if f.Unlisted > 0 {
+		text += fmt.Sprintf(" and %d more", f.Unlisted)
+	}
+	return text
 }
 
 // printable replaces control characters, so that other users' text cannot control the terminal.

@@ -178,7 +178,7 @@ func load(t *testing.T, g *testCluster, room string, moves bool) {
 	}
 	proctest.Eventually(t, upTime, func() error { // everybody is there from the first line on
 		for i, k := range talkers {
-			if got := len(k.client.roomUsers()); got != loadUsers {
+			if got := len(k.client.presence().Users); got != loadUsers {
 				return fmt.Errorf("user%d sees %d users, want %d", i, got, loadUsers)
 			}
 		}

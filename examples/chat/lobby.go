@@ -49,7 +49,9 @@ func (*lobby) Restore(proto.Message) error { return nil }
 
 func (l *lobby) announce(r *chatpb.Room, now time.Time) {
 	l.expire(now)
-	if _, known := l.rooms[r.GetName()]; known || len(l.rooms) < maxListings {
+	if r.GetUsers() == 0 {
+		delete(l.rooms, r.GetName())
+	} else if _, known := l.rooms[r.GetName()]; known || len(l.rooms) < maxListings {
 		l.rooms[r.GetName()] = listing{room: r, at: now}
 	}
 }

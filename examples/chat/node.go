@@ -129,6 +129,7 @@ func serve(s *server, h *hub, l net.Listener, log *slog.Logger) (stop func()) {
 		}
 	})
 	wg.Go(func() { s.rooms.run(ctx) })
+	wg.Go(func() { s.pages.follow(ctx, s.cluster) })
 	wg.Go(func() { h.run(ctx) })
 	return func() {
 		bound, done := context.WithTimeout(ctx, drainTimeout)

@@ -2,11 +2,13 @@ package main
 
 import (
 	"fmt"
+	"runtime"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/examples/chat/chatpb"
 )
 
 // TestPresenceIsCoalesced: many joins or leaves cost a client few lists, and it has the right one
@@ -18,7 +20,9 @@ func TestPresenceIsCoalesced(t *testing.T) {
 			b.t.Helper()
 			time.Sleep(roomTick)
 			synctest.Wait()
-			same(b.t, "users", len(last[presenceFrame](ada).Users), users)
+			f := last[presenceFrame](ada)
+			same(b.t, "users", len(f.Users)+int(f.Unlisted), users)
+			same(b.t, "listed users", len(f.Users), min(users, maxListedUsers))
 			ada.mu.Lock()
 			defer ada.mu.Unlock()
 			if got := len(ada.frames); got > 30 {
@@ -40,4 +44,33 @@ func TestPresenceIsCoalesced(t *testing.T) {
 		}
 		expect(1)
 	})
+}
+
+// TestCostOfJoinsIsLinear measures allocated memory, which follows the CPU time but does not depend on the
+// machine's load. The users stay long enough to renew their presence.
+func TestCostOfJoinsIsLinear(t *testing.T) {
+	cost := func(users int) float64 {
+		var before, after runtime.MemStats
+		withFixture(t, func(b *fixture) {
+			runtime.ReadMemStats(&before)
+			for i := range users {
+				_, err := actor.Spawn(b.sys, "", func() actor.Behavior[chatpb.Notice] {
+					return &session{room: "go", user: fmt.Sprint("user", i), roomRef: b.wire, home: func() string { return "" }, send: func(f any) { encode(f) }}
+				})
+				if err != nil {
+					b.t.Fatal(err)
+				}
+				synctest.Wait()
+			}
+			time.Sleep(rejoinEvery + roomTick)
+			runtime.ReadMemStats(&after)
+		})
+		return float64(after.TotalAlloc - before.TotalAlloc)
+	}
+	cost(100) // fills the caches of encoders
+	ratio := cost(1000) / cost(100)
+	t.Logf("1,000 joins cost %.1f times as much as 100", ratio)
+	if ratio > 13 {
+		t.Error("want about 10")
+	}
 }

@@ -46,10 +46,13 @@ type room struct {
 	history      history
 	participants map[string]*participant // by session
 	authors      map[string]lastLine     // to detect duplicate lines
+	users        roster
+	timer        actor.Timer // see startTicking and rest
+	ticking      bool
 	ticks        int
-	userList     []string // cache of users; nil = not built. Messages share it, so it is never modified
-	presenceSent int      // Presence messages since the last tick
-	presenceDue  bool     // a change waits for the next tick
+	announced    int  // the number of users that the lobby was last told
+	presenceSent int  // Presence messages since the last tick
+	presenceDue  bool // a change waits for the next tick
 }
 
 // participant is one session in the room.
@@ -77,7 +80,7 @@ func (r *room) Started(c *actor.Context[chatpb.Command]) error {
 		}
 		s.to = to
 	}
-	c.Every(roomTick, &chatpb.Tick{})
+	r.startTicking(c)
 	return nil
 }
 
@@ -112,11 +115,33 @@ func (r *room) Receive(c *actor.Context[chatpb.Command], m chatpb.Command) error
 	case *chatpb.Tick:
 		r.tick(time.Now())
 		r.announce(c.System())
-		if r.seq == 0 && len(r.participants) == 0 && time.Since(r.started) >= unusedTime {
-			c.Stop() // nothing is lost, and the next session starts it again
+		if len(r.participants) == 0 {
+			r.rest(c)
 		}
 	}
 	return nil
+}
+
+func (r *room) startTicking(c *actor.Context[chatpb.Command]) {
+	if !r.ticking {
+		r.timer.Stop()
+		r.timer, r.ticking = c.Every(roomTick, &chatpb.Tick{}), true
+	}
+}
+
+// rest stops the ticks of a room without users, so that it uses no CPU. A room without lines stops
+// altogether once it is old enough.
+func (r *room) rest(c *actor.Context[chatpb.Command]) {
+	r.timer.Stop()
+	r.ticking = false
+	if r.seq > 0 {
+		return
+	}
+	if left := unusedTime - time.Since(r.started); left > 0 {
+		r.timer = c.After(left, &chatpb.Tick{})
+	} else {
+		c.Stop() // nothing is lost, and the next session starts it again
+	}
 }
 
 // Terminated removes a session that stopped or whose node is gone.
@@ -133,6 +158,7 @@ func (r *room) watchAndAdmit(c *actor.Context[chatpb.Command], m *chatpb.Join) e
 	}
 	c.Watch(who)
 	r.admit(m, who, time.Now())
+	r.startTicking(c)
 	return nil
 }
 
@@ -141,6 +167,7 @@ func (r *room) admit(m *chatpb.Join, to sessionRef, now time.Time) {
 	if !known {
 		s = &participant{user: m.GetUser()}
 		r.participants[m.GetSession()] = s
+		r.users.add(s.user)
 	}
 	s.to, s.seen = to, now
 	if !known {
@@ -149,8 +176,9 @@ func (r *room) admit(m *chatpb.Join, to sessionRef, now time.Time) {
 }
 
 func (r *room) leave(session string) {
-	if _, ok := r.participants[session]; ok {
+	if s, ok := r.participants[session]; ok {
 		delete(r.participants, session)
+		r.users.remove(s.user)
 		r.participantsChanged()
 	}
 }
@@ -162,8 +190,9 @@ func (r *room) joinReply(m *chatpb.Join) *chatpb.Joined {
 	}
 	a := &chatpb.Joined{
 		Incarnation: r.incarnation, From: r.from, Base: r.base,
-		Seq: r.seq, Oldest: r.history.oldest(), Users: r.users(), Settling: !r.open,
+		Seq: r.seq, Oldest: r.history.oldest(), Settling: !r.open,
 	}
+	a.Users, a.Unlisted = r.users.list()
 	switch inc, last := m.GetIncarnation(), m.GetLast(); {
 	case inc == 0:
 		a.Lines = r.history.newest(replayLines)
@@ -279,7 +308,8 @@ func (r *room) tick(now time.Time) {
 	for session, s := range r.participants {
 		if now.Sub(s.seen) > sessionTimeout {
 			delete(r.participants, session)
-			r.userList, r.presenceDue = nil, true
+			r.users.remove(s.user)
+			r.presenceDue = true
 		}
 	}
 	if r.presenceDue {
@@ -288,20 +318,23 @@ func (r *room) tick(now time.Time) {
 	r.ticks++
 }
 
-// announce lists the room in the lobby, as long as somebody is in it.
+// announce tells the lobby the number of users when it has changed, and every few ticks while there
+// are any.
 func (r *room) announce(sys *actor.System) {
-	if len(r.participants) == 0 || r.ticks%announceEvery != 1 {
+	users := r.users.count()
+	if users == r.announced && (users == 0 || r.ticks%announceEvery != 0) {
 		return
 	}
+	r.announced = users
 	actor.EntityRef[chatpb.LobbyCommand](sys, Lobby.Name, lobbyID).Tell(&chatpb.Announce{
-		Room: &chatpb.Room{Name: r.name, Users: uint32(len(r.users())), Seq: r.seq},
+		Room: &chatpb.Room{Name: r.name, Users: uint32(users), Seq: r.seq},
 	})
 }
 
 // participantsChanged tells the sessions, at once or with the next tick. Without that limit, n joins
-// would send n lists of n names to n sessions.
+// would send n lists to each of n sessions.
 func (r *room) participantsChanged() {
-	r.userList, r.presenceDue = nil, true
+	r.presenceDue = true
 	if r.presenceSent < presenceBurst {
 		r.broadcastPresence()
 	}
@@ -310,7 +343,8 @@ func (r *room) participantsChanged() {
 func (r *room) broadcastPresence() {
 	r.presenceDue = false
 	r.presenceSent += len(r.participants)
-	r.broadcast(&chatpb.Presence{Users: r.users(), Incarnation: r.incarnation, Seq: r.seq})
+	users, unlisted := r.users.list()
+	r.broadcast(&chatpb.Presence{Users: users, Unlisted: unlisted, Incarnation: r.incarnation, Seq: r.seq})
 }
 
 // broadcast sends a message to every session. Messages from one room arrive in order, and a lost
@@ -321,19 +355,6 @@ func (r *room) broadcast(n chatpb.Notice) {
 			s.to.Tell(n)
 		}
 	}
-}
-
-// users lists who is here, each once, sorted.
-func (r *room) users() []string {
-	if r.userList != nil {
-		return r.userList
-	}
-	names := make(map[string]bool, len(r.participants))
-	for _, s := range r.participants {
-		names[s.user] = true
-	}
-	r.userList = slices.Sorted(maps.Keys(names))
-	return r.userList
 }
 
 // Snapshot returns the state that moves with the room in a planned hand-off.
@@ -363,6 +384,7 @@ func (r *room) Restore(m proto.Message) error {
 	r.history.reset(s.GetLines())
 	for _, p := range s.GetSeats() {
 		r.participants[p.GetSession()] = &participant{user: p.GetUser()}
+		r.users.add(p.GetUser())
 	}
 	for _, a := range s.GetAuthors() {
 		r.authors[a.GetAuthor()] = lastLine{number: a.GetNumber(), seq: a.GetSeq()}

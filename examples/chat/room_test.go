@@ -143,9 +143,9 @@ func TestRoomPresence(t *testing.T) {
 	joinAs(r, "bob")
 	r.admit(&chatpb.Join{Session: "s-bob2", User: "bob"}, &fakeSession{}, noon) // a second tab
 	r.leave("s-bob")
-	same(t, "with one of two tabs closed", r.users(), []string{"ada", "bob"})
+	same(t, "with one of two tabs closed", r.users.names, []string{"ada", "bob"})
 	r.leave("s-bob2")
-	same(t, "with both closed", r.users(), []string{"ada"})
+	same(t, "with both closed", r.users.names, []string{"ada"})
 	last := ada.heard[len(ada.heard)-1]
 	same(t, "what ada heard last", last, &chatpb.Presence{Users: []string{"ada"}, Incarnation: r.incarnation})
 }
@@ -154,9 +154,9 @@ func TestRoomDropsSilentSessions(t *testing.T) {
 	r := openRoom()
 	joinAs(r, "ada")
 	r.tick(noon.Add(sessionTimeout))
-	same(t, "in time", r.users(), []string{"ada"})
+	same(t, "in time", r.users.names, []string{"ada"})
 	r.tick(noon.Add(sessionTimeout + 1))
-	if got := r.users(); len(got) != 0 {
+	if got := r.users.names; len(got) != 0 {
 		t.Errorf("got %v after seatTime, want nobody", got)
 	}
 }
@@ -183,7 +183,7 @@ func TestRoomMovesWithItsState(t *testing.T) {
 	}
 	after.begin(noon.Add(time.Hour))
 
-	same(t, "users", after.users(), []string{"ada"})
+	same(t, "users", after.users.names, []string{"ada"})
 	same(t, "a repeated line", after.say(sayAs("ada", 120, "line 120"), noon), &chatpb.Said{Seq: 120})
 	same(t, "the next line", after.say(sayAs("ada", 121, "line 121"), noon), &chatpb.Said{Seq: 121})
 	same(t, "a session that missed nothing but that", seqs(after.joinReply(&chatpb.Join{Incarnation: before.incarnation, Last: 120}).GetLines()), []uint64{121})

@@ -28,6 +28,7 @@ type server struct {
 	slots   func() []slotRange // where the rooms are
 	cluster cluster
 	rooms   *rooms
+	pages   knownPages
 	log     *slog.Logger
 
 	// open starts a session; closeSession stops it.

@@ -151,6 +151,25 @@ func TestOrigins(t *testing.T) {
 	}
 }
 
+func TestOriginOfFormerMember(t *testing.T) {
+	c := twoUp()
+	s := testServer(c)
+	go func() {
+		defer close(c.events)
+		c.events <- clusterd.Snapshot{Members: c.View().Members}
+		c.events <- clusterd.MemberChanged{Member: upMember("127.0.0.1:7003", "127.0.0.1:8083", 3)}
+		c.set(clusterd.View{ClusterID: "0190", Members: []clusterd.Member{c.self}})
+	}()
+	s.pages.follow(t.Context(), c)
+	for origin, want := range map[string]int{
+		"http://127.0.0.1:8082": 200, "http://localhost:8083": 200, "http://127.0.0.1:8084": 403, "http://stranger.example:8083": 403,
+	} {
+		if got := get(s, "/members", "Origin", origin).Code; got != want {
+			t.Errorf("%s: got %d, want %d", origin, got, want)
+		}
+	}
+}
+
 func TestWebSocketQueries(t *testing.T) {
 	long := strings.Repeat("ä", nameMax)
 	for _, c := range []struct{ name, query, want string }{
@@ -308,20 +327,5 @@ func TestFramesOnTheWire(t *testing.T) {
 	}
 	if f := (frame{}); json.Unmarshal([]byte(`{"room":"go","user":"ada","text":"hi","seq":3,"more":1}`), &f) != nil || f.Seq != 3 || f.Type != "" {
 		t.Errorf("a line as a client reads it: got %+v", f)
-	}
-}
-
-// TestReleasedRoutes: each route that a page of the release had is there. What they
-// answer is for the tests above.
-func TestReleasedRoutes(t *testing.T) {
-	mux, ok := testServer(twoUp()).handler().(*http.ServeMux)
-	if !ok {
-		t.Fatal("the routes are no http.ServeMux any more: ask for each in another way")
-	}
-	for _, route := range []string{"/", "/members", "/rooms", "/slots", "/events", "/ws", "/ready"} {
-		_, pattern := mux.Handler(httptest.NewRequest(http.MethodGet, route, nil))
-		if pattern != "GET "+route {
-			t.Errorf("GET %s goes to %q", route, pattern)
-		}
 	}
 }

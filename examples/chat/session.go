@@ -33,6 +33,7 @@ type session struct {
 	held          map[uint64]*chatpb.Line // newer than last+1
 	early         []*chatpb.Line          // of an incarnation that this session has not joined yet
 	users         []string
+	unlisted      uint32
 	lastRoomFrame roomFrame // the last one sent
 	acked         *chatpb.Line
 	number        uint64 // of the last line without an id
@@ -152,7 +153,7 @@ func (s *session) onJoined(c *actor.Context[chatpb.Notice], m *chatpb.Joined) {
 		s.setStart(m)
 	}
 	s.sendRoomFrame()
-	s.sendPresence(m.GetUsers())
+	s.sendPresence(m.GetUsers(), m.GetUnlisted())
 	s.deliverMissed(c, m)
 }
 
@@ -185,6 +186,10 @@ func (s *session) setStart(m *chatpb.Joined) {
 	switch {
 	case r.incarnation == m.GetIncarnation() && r.last <= m.GetSeq(), r.incarnation == m.GetFrom() && r.last <= m.GetBase():
 		s.last = r.last
+		return
+	case r.incarnation != 0 && r.incarnation == m.GetFrom(): // the room has recovered only the client's older lines
+		s.last = m.GetBase()
+		s.send(gapFrame{Type: "reset", Seq: s.last})
 		return
 	case r.incarnation != 0:
 		s.send(gapFrame{Type: "reset"})
@@ -264,21 +269,25 @@ func (s *session) onPresence(c *actor.Context[chatpb.Notice], m *chatpb.Presence
 	if s.incarnation == 0 {
 		return
 	}
-	s.sendPresence(m.GetUsers())
+	s.sendPresence(m.GetUsers(), m.GetUnlisted())
 	if m.GetIncarnation() != s.incarnation || m.GetSeq() > s.last {
 		s.catchUp(c)
 	}
 }
 
-func (s *session) sendPresence(users []string) {
+func (s *session) sendPresence(users []string, unlisted uint32) {
 	if users == nil {
 		users = []string{}
 	}
-	if s.users != nil && slices.Equal(users, s.users) {
+	if s.users != nil && slices.Equal(users, s.users) && unlisted == s.unlisted {
 		return
 	}
-	s.send(presenceFrame{Type: "presence", Users: users, Joined: without(users, s.users), Left: without(s.users, users)})
-	s.users = users
+	f := presenceFrame{Type: "presence", Users: users, Unlisted: unlisted, Joined: []string{}, Left: []string{}}
+	if unlisted == 0 && s.unlisted == 0 { // partial lists do not show who has come or gone
+		f.Joined, f.Left = without(users, s.users), without(s.users, users)
+	}
+	s.send(f)
+	s.users, s.unlisted = users, unlisted
 }
 
 // without returns the names in a that are not in b, never nil. Both are sorted.

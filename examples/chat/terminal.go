@@ -81,7 +81,7 @@ func (u *terminal) read(ctx context.Context, c *client) error {
 		case text == "/quit":
 			return io.EOF
 		case text == "/who":
-			u.print(u.dim("* here: " + printable(strings.Join(c.roomUsers(), ", "))))
+			u.print(u.dim(hereText(c.presence())))
 		default:
 			if err := checkText(text); err != nil {
 				u.print(u.dim("* " + err.Error()))

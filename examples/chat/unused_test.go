@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -49,8 +50,54 @@ func TestUnusedRoomStops(t *testing.T) {
 		defer visit("quiet")()
 		visit("said", "hello")()
 		visit("unused")()
+		time.Sleep(2 * roomTick)
+		listed, err := (&hub{node: node}).listRooms(context.Background())
+		if rooms := listed.GetRooms(); err != nil || len(rooms) != 1 || rooms[0].GetName() != "quiet" {
+			t.Errorf("got %v, %v in the lobby, want only the room with a user", rooms, err)
+		}
 		running("quiet", "said")
 		visit("unused", "hello")()
 		running("quiet", "said", "unused")
+	})
+}
+
+// countingRoom counts the messages of its timer.
+type countingRoom struct {
+	*room
+	ticks *atomic.Int64
+}
+
+func (r countingRoom) Receive(c *actor.Context[chatpb.Command], m chatpb.Command) error {
+	if _, ok := m.(*chatpb.Tick); ok {
+		r.ticks.Add(1)
+	}
+	return r.room.Receive(c, m)
+}
+
+func TestEmptyRoomHasNoTimer(t *testing.T) {
+	withFixture(t, func(b *fixture) {
+		var ticks atomic.Int64
+		var err error
+		b.wire, err = actor.Spawn(b.sys, "", func() actor.Behavior[chatpb.Command] { return countingRoom{newRoom("go"), &ticks} })
+		if err != nil {
+			b.t.Fatal(err)
+		}
+		ticksIn := func(d time.Duration) int64 {
+			time.Sleep(roomTick + roomTick/2)
+			ticks.Store(0)
+			time.Sleep(d)
+			return ticks.Load()
+		}
+		for visit := range uint64(2) {
+			ada := b.connect("ada", resume{})
+			same(b.t, "seq", ada.say("hello"), visit+1)
+			if got := ticksIn(time.Minute); got < 59 || got > 61 {
+				b.t.Errorf("got %d ticks in a minute with a user, want 60", got)
+			}
+			if err := actor.Stop(b.t.Context(), ada.ref); err != nil {
+				b.t.Fatal(err)
+			}
+			same(b.t, "ticks in an hour without users", ticksIn(time.Hour), int64(0))
+		}
 	})
 }

@@ -22,7 +22,7 @@ const (
 	writeTimeout   = 10 * time.Second // how long the client may take for one frame
 	pingEvery      = 20 * time.Second // interval of WebSocket pings
 	pingTimeout    = time.Minute      // the pong queues behind the client's lines
-	heartbeatEvery = 5 * time.Second  // a client gets some frame at least so often
+	heartbeatEvery = 3 * time.Second  // a client gets some frame at least so often
 	pipeline       = 16               // lines that a client may send ahead of their answers
 )
 
@@ -62,7 +62,7 @@ func (s *server) serveWS(w http.ResponseWriter, r *http.Request) {
 	}
 	defer s.removeUser()
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
-		InsecureSkipVerify: true, // checkOrigin has checked it against the current members
+		InsecureSkipVerify: true, // checkOrigin has checked it against the members' pages
 	})
 	if err != nil {
 		s.log.Debug("websocket refused", "err", err)

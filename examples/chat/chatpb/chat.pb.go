@@ -368,7 +368,7 @@ func (x *Leave) GetSession() string {
 	return ""
 }
 
-// Tick is the room's periodic message to itself.
+// Tick is the message of a room's timer.
 type Tick struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -419,13 +419,16 @@ type Joined struct {
 	// The room has lost the session's lines after base for good.
 	Reset_ bool `protobuf:"varint,5,opt,name=reset,proto3" json:"reset,omitempty"`
 	// This incarnation continues from line base of incarnation from. Both are 0 if it began empty.
-	Base  uint64   `protobuf:"varint,6,opt,name=base,proto3" json:"base,omitempty"`
-	From  uint64   `protobuf:"varint,7,opt,name=from,proto3" json:"from,omitempty"`
+	Base uint64 `protobuf:"varint,6,opt,name=base,proto3" json:"base,omitempty"`
+	From uint64 `protobuf:"varint,7,opt,name=from,proto3" json:"from,omitempty"`
+	// The first 50 names of the room's users, sorted.
 	Users []string `protobuf:"bytes,8,rep,name=users,proto3" json:"users,omitempty"`
 	// The room is still recovering lines from its sessions, so its history may grow.
 	Settling bool `protobuf:"varint,9,opt,name=settling,proto3" json:"settling,omitempty"`
 	// The oldest line that the room keeps; what is older cannot be asked for.
-	Oldest        uint64 `protobuf:"varint,10,opt,name=oldest,proto3" json:"oldest,omitempty"`
+	Oldest uint64 `protobuf:"varint,10,opt,name=oldest,proto3" json:"oldest,omitempty"`
+	// The number of further users.
+	Unlisted      uint32 `protobuf:"varint,11,opt,name=unlisted,proto3" json:"unlisted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -530,6 +533,13 @@ func (x *Joined) GetOldest() uint64 {
 	return 0
 }
 
+func (x *Joined) GetUnlisted() uint32 {
+	if x != nil {
+		return x.Unlisted
+	}
+	return 0
+}
+
 // Said answers Say.
 type Said struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -587,10 +597,13 @@ func (x *Said) GetAgain() bool {
 // Presence tells who is in the room, after each change.
 type Presence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	Users []string               `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
+	// The first 50 names of the room's users, sorted.
+	Users []string `protobuf:"bytes,1,rep,name=users,proto3" json:"users,omitempty"`
 	// The room's position. A session that is behind asks for the missing lines.
-	Incarnation   uint64 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
-	Seq           uint64 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
+	Incarnation uint64 `protobuf:"varint,2,opt,name=incarnation,proto3" json:"incarnation,omitempty"`
+	Seq         uint64 `protobuf:"varint,3,opt,name=seq,proto3" json:"seq,omitempty"`
+	// The number of further users.
+	Unlisted      uint32 `protobuf:"varint,4,opt,name=unlisted,proto3" json:"unlisted,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -642,6 +655,13 @@ func (x *Presence) GetIncarnation() uint64 {
 func (x *Presence) GetSeq() uint64 {
 	if x != nil {
 		return x.Seq
+	}
+	return 0
+}
+
+func (x *Presence) GetUnlisted() uint32 {
+	if x != nil {
+		return x.Unlisted
 	}
 	return 0
 }
@@ -899,7 +919,8 @@ func (x *Answered) GetSaid() *Said {
 	return nil
 }
 
-// Announce tells the lobby of a room, every few seconds and at changes.
+// Announce tells the lobby of a room, every few seconds and at changes. A room without users is
+// taken off the list.
 type Announce struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Room          *Room                  `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
@@ -1342,7 +1363,7 @@ const file_pando_examples_chat_chat_proto_rawDesc = "" +
 	"\x06number\x18\x04 \x01(\x04R\x06number\"!\n" +
 	"\x05Leave\x12\x18\n" +
 	"\asession\x18\x01 \x01(\tR\asession\"\x06\n" +
-	"\x04Tick\"\x9b\x02\n" +
+	"\x04Tick\"\xb7\x02\n" +
 	"\x06Joined\x12 \n" +
 	"\vincarnation\x18\x01 \x01(\x04R\vincarnation\x12\x10\n" +
 	"\x03seq\x18\x02 \x01(\x04R\x03seq\x122\n" +
@@ -1354,14 +1375,16 @@ const file_pando_examples_chat_chat_proto_rawDesc = "" +
 	"\x05users\x18\b \x03(\tR\x05users\x12\x1a\n" +
 	"\bsettling\x18\t \x01(\bR\bsettling\x12\x16\n" +
 	"\x06oldest\x18\n" +
-	" \x01(\x04R\x06oldest\".\n" +
+	" \x01(\x04R\x06oldest\x12\x1a\n" +
+	"\bunlisted\x18\v \x01(\rR\bunlisted\".\n" +
 	"\x04Said\x12\x10\n" +
 	"\x03seq\x18\x01 \x01(\x04R\x03seq\x12\x14\n" +
-	"\x05again\x18\x02 \x01(\bR\x05again\"T\n" +
+	"\x05again\x18\x02 \x01(\bR\x05again\"p\n" +
 	"\bPresence\x12\x14\n" +
 	"\x05users\x18\x01 \x03(\tR\x05users\x12 \n" +
 	"\vincarnation\x18\x02 \x01(\x04R\vincarnation\x12\x10\n" +
-	"\x03seq\x18\x03 \x01(\x04R\x03seq\"J\n" +
+	"\x03seq\x18\x03 \x01(\x04R\x03seq\x12\x1a\n" +
+	"\bunlisted\x18\x04 \x01(\rR\bunlisted\"J\n" +
 	"\x04Post\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x16\n" +
 	"\x06author\x18\x02 \x01(\tR\x06author\x12\x16\n" +

@@ -123,6 +123,7 @@ export class Diagram {
   }
 
   list(state, room, home) {
+    const focused = document.activeElement.closest("#members li")?.dataset.address;
     $("members").replaceChildren(...state.members.map((m) => {
       const leader = m.address === state.leader;
       const tags = [
@@ -144,13 +145,12 @@ export class Diagram {
       row.classList.toggle("bad", bad(m));
       return row;
     }));
+    [...$("members").children].find((row) => row.dataset.address === focused)?.querySelector("a")?.focus();
   }
 
-  // log adds a change to what happened.
-  log(change) {
-    const said = tell(change);
-    if (!said) return;
-    $("log").prepend(element("li", {}, element("time", {}, time(new Date())), element("span", {}, ...said)));
+  // log adds a line about a node to what happened.
+  log(address, text) {
+    $("log").prepend(element("li", {}, element("time", {}, time(new Date())), element("span", {}, element("code", {}, address), " " + text)));
     while ($("log").childElementCount > logged) $("log").lastElementChild.remove();
   }
 }
@@ -174,18 +174,6 @@ const ordinal = (n) => n + (["th", "st", "nd", "rd"][n % 100 > 10 && n % 100 < 1
 function pageOf(m) {
   const room = new URLSearchParams(location.search).get("room");
   return `${location.protocol}//${m.meta.http}/?${new URLSearchParams({ room })}`;
-}
-
-function tell(change) {
-  const node = (address) => element("code", {}, address);
-  switch (change.kind) {
-    case "member": return [node(change.member.address), ` is ${change.member.status}`];
-    case "reachability": return [node(change.member.address), change.member.reachable ? " answers again" : " does not answer"];
-    case "leader": return change.leader ? [node(change.leader), " leads"] : ["nobody leads"];
-    case "room": return [`#${change.room} moved to `, node(change.home)];
-    case "removed": return ["this node was removed"];
-  }
-  return null;
 }
 
 function describe(state, room, home) {

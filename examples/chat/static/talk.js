@@ -23,9 +23,12 @@ export class Talk {
     this.waiting = new Map(); // by id: elements of lines that the room has not told yet
     this.newest = null;
     this.stick = true;
-    $("empty").hidden = false;
+    $("empty").hidden = true;
     this.seen();
   }
+
+  // joined is called once the room has answered. Until then, nobody knows whether it is empty.
+  joined() { $("empty").hidden = this.list.childElementCount > 0; }
 
   // line shows one line of the room, in place of the pending one with its id.
   line(frame) {
@@ -35,23 +38,27 @@ export class Talk {
     const follow = this.atEnd() || pending;
     const at = new Date(frame.at || Date.now());
     this.day(at);
-    const node = this.bubble(frame.user, frame.text, at);
+    const node = this.bubble(frame.user, frame.text, at, frame.mine);
+    node.dataset.key = `${frame.at} ${frame.id ?? frame.user}`;
+    for (const lost of this.list.querySelectorAll(".lost")) {
+      if (lost.dataset.key === node.dataset.key) lost.remove(); // the room has it after all
+    }
     node.dataset.seq = frame.seq;
     node.title = `line ${frame.seq} of this room, ${at.toLocaleString()}`;
-    this.group(node, frame.user, at);
+    this.group(node, frame, at);
     this.insert(node);
-    this.newest = { node, user: frame.user, at };
+    this.newest = { node, user: frame.user, mine: frame.mine, at };
     this.trim();
-    this.added(follow, frame.user);
+    this.added(follow, frame.mine);
   }
 
   // pending shows a line at once, before the room has it.
   pending(id, text) {
-    const node = this.bubble(this.me(), text, new Date());
+    const node = this.bubble(this.me(), text, new Date(), true);
     node.classList.add("pending", "last");
     this.list.append(node);
     this.waiting.set(id, node);
-    this.added(true, this.me());
+    this.added(true, true);
   }
 
   said(id) { this.waiting.get(id)?.classList.remove("pending"); }
@@ -63,38 +70,37 @@ export class Talk {
     node?.append(element("p", { class: "aside warn" }, why));
   }
 
-  gap(frame) {
-    if (frame.type === "reset") this.forget(frame.seq);
-    const text = frame.type === "gap" ? "Some lines are missing here: the room keeps no older ones."
-      : "The room lost its newest lines when its node failed.";
-    this.insert(element("li", { class: "aside warn" }, text));
+  // note adds a lasting remark to the conversation.
+  note(text) {
+    const follow = this.atEnd();
+    this.insert(element("li", { class: "aside warn", "data-testid": "note" }, text));
     this.newest = null;
+    this.added(follow, false);
   }
 
-  // forget marks the lines after seq as lost, or takes all away: then the room
-  // tells what it still has.
-  forget(seq) {
-    for (const node of this.list.querySelectorAll("[data-seq]")) {
-      if (seq === 0) node.remove();
-      if (Number(node.dataset.seq) <= seq) continue;
+  gap({ type, seq }) {
+    if (type === "gap") return this.note("Some lines are missing here: the room keeps no older ones.");
+    const lost = [...this.list.querySelectorAll("[data-seq]")].filter((node) => Number(node.dataset.seq) > seq);
+    for (const node of lost) {
       delete node.dataset.seq;
       node.classList.add("lost");
       node.title = "The room lost this line.";
     }
+    if (lost.length > 0) this.note(`The room lost its ${seq === 0 ? "history" : "newest lines"} when its node failed. It no longer has the lines that are struck out.`);
   }
 
-  bubble(user, text, at) {
-    const by = element("div", { class: "by" }, element("b", {}, user), element("time", { datetime: at.toISOString() }, time(at)));
+  bubble(user, text, at, mine) {
+    const by = element("div", { class: "by" }, element("b", { dir: "auto" }, user), element("time", { datetime: at.toISOString() }, time(at)));
     const node = element("li", { class: "line", "data-testid": "message", "data-user": user },
-      avatar(user), by, element("div", { class: "text", "data-testid": "message-text" }, ...linked(text)));
+      avatar(user), by, element("div", { class: "text", dir: "auto", "data-testid": "message-text" }, ...linked(text)));
     node.style.setProperty("--hue", hue(user));
-    node.classList.toggle("mine", user === this.me());
+    node.classList.toggle("mine", mine);
     return node;
   }
 
-  group(node, user, at) {
+  group(node, { user, mine }, at) {
     const before = this.newest;
-    const first = !before || before.user !== user || at - before.at > together;
+    const first = !before || before.user !== user || before.mine !== mine || at - before.at > together;
     node.classList.toggle("first", first);
     node.classList.add("last");
     if (!first) before.node.classList.remove("last");
@@ -116,11 +122,11 @@ export class Talk {
 
   atEnd() { return this.scroller.scrollHeight - this.scroller.scrollTop - this.scroller.clientHeight < nearEnd; }
 
-  added(follow, user) {
+  added(follow, mine) {
     $("empty").hidden = true;
     const looking = document.body.dataset.view === "chat" || matchMedia("(min-width: 901px)").matches;
     if (follow) this.toEnd();
-    if (follow && looking || user === this.me()) return;
+    if (follow && looking || mine) return;
     this.unseen++;
     this.count();
   }
@@ -146,8 +152,8 @@ export class Talk {
   }
 }
 
-// linked makes web addresses in a text clickable.
+// linked makes web addresses in a text clickable. An address includes brackets only in pairs.
 function linked(text) {
-  return text.split(/(https?:\/\/[^\s<>"']*[^\s<>"'.,;:!?)])/).map((part, i) =>
+  return text.split(/(https?:\/\/(?:[^\s<>"'()]|\([^\s<>"'()]*\))+(?<![.,;:!?]))/).map((part, i) =>
     i % 2 === 0 ? part : element("a", { href: part, target: "_blank", rel: "noopener noreferrer" }, part));
 }
