@@ -21,7 +21,7 @@ func Watch(ctx context.Context, children []*Child, say Say) error {
 			c.reported = true
 			say("%s exited: %s", c.Name, c.exitStatus())
 			if left == 0 {
-				return errors.New("all nodes have exited")
+				return errors.New("all nodes that this command started have exited; nodes that were restarted by hand keep running")
 			}
 			say("the other nodes keep running; to restart it, run in another terminal: %s", c.command())
 		}
