@@ -36,7 +36,8 @@
 //
 // # Streams
 //
-// A stream stays open through outages of up to 15 seconds, and sends heartbeats. It closes if its client
+// A stream stays open through outages of up to 15 seconds, and sends a comment as a heartbeat after 3 s of
+// silence. A client should reconnect once it has missed two. The stream closes if its client
 // accepts less than 16 KiB in 10 s, when the [net/http.Server] shuts down, and within
 // [Config.MaxStreamTime], so that the client reconnects and is identified again. An error in an open
 // stream, or with status 429 or 5xx, is sent as an event named "problem".

@@ -13,8 +13,9 @@ const (
 	streamType = "text/event-stream"
 
 	// openDelay is how long a stream withholds its status, in case the entity's first answer is an error.
-	openDelay         = 2 * time.Second
-	heartbeatInterval = 15 * time.Second
+	openDelay = 2 * time.Second
+	// heartbeatInterval is short, so that a page can tell a silent server from an idle entity within seconds.
+	heartbeatInterval = 3 * time.Second
 	// A client has stalled if it does not accept stallBytes within stallTimeout.
 	stallTimeout, stallBytes = 10 * time.Second, 16 << 10
 )

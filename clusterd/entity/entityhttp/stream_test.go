@@ -133,6 +133,15 @@ func forEachStream(t *testing.T, cfg entityhttp.Config, test func(s site, path s
 	}
 }
 
+func TestIdleStreamSendsHeartbeats(t *testing.T) {
+	forEachStream(t, entityhttp.Config{}, func(s site, path string) {
+		r := s.open(path).want("data:")
+		for range 3 {
+			wantDuration(s, 3*time.Second, 3*time.Second, func() { r.want(heartbeat) })
+		}
+	})
+}
+
 func TestStreamOutlastsAnOutage(t *testing.T) {
 	forEachStream(t, entityhttp.Config{}, func(s site, path string) {
 		go s.Crash(100 * time.Second)
