@@ -31,31 +31,48 @@ export async function send({ url, body, key, expires }) {
   throw new Error("the server did not answer");
 }
 
-// subscribe reads a stream while the page is visible. Over HTTP/1.1, all tabs share six connections.
-export function subscribe(path, { onData, onGap, onState }) {
-  let source;
-  let cursor = "";
-  function connect() {
-    source?.close();
-    if (document.hidden) return;
+// subscribe reads a stream while the page is visible, until signal is aborted. Over HTTP/1.1, all tabs share six
+// connections. It does not use EventSource, which hides heartbeats and so cannot notice a silent server.
+export async function subscribe(path, { onData, onReset, onLive, signal }) {
+  const silence = 7000; // ms after which a server counts as lost; it sends a heartbeat every 3 s
+  let connection, watchdog, status, cursor = "", failures = 0;
+  const disconnect = () => connection?.abort();
+  document.addEventListener("visibilitychange", disconnect, { signal });
+  signal?.addEventListener("abort", disconnect);
+  while (!signal?.aborted) {
+    onLive?.(false, status);
+    if (connection) await new Promise((resolve) => setTimeout(resolve, Math.min(500 * 2 ** failures++, 5000) * (1 + Math.random())));
+    while (document.hidden) await new Promise((resolve) => document.addEventListener("visibilitychange", resolve, { once: true }));
+    if (signal?.aborted) return;
+    [connection, status] = [new AbortController(), undefined];
+    await read().catch(console.warn);
+    clearTimeout(watchdog);
+    disconnect();
+  }
+  function watch() {
+    clearTimeout(watchdog);
+    watchdog = setTimeout(disconnect, silence);
+  }
+  async function read() {
+    watch();
     const url = new URL(path, location);
     url.searchParams.set("lastEventId", cursor);
-    source = new EventSource(url);
-    for (const type of ["message", "gap", "position"]) source.addEventListener(type, receive);
-    source.onerror = () => {
-      // The browser reconnects by itself, except after a status such as a proxy's 502.
-      const refused = source.readyState === EventSource.CLOSED;
-      if (refused) setTimeout(connect, 3 * retryDelay);
-      onState?.(refused ? "refused" : "connecting");
-    };
+    const response = await fetch(url, { headers: { Accept: "text/event-stream" }, cache: "no-store", signal: connection.signal });
+    if (!response.ok) return (status = response.status);
+    const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
+    for (let text = "", chunk; !(chunk = await reader.read()).done && !signal?.aborted; ) {
+      watch();
+      const messages = (text + chunk.value).split("\n\n");
+      text = messages.pop(); // it is incomplete
+      for (const m of messages) receive(Object.fromEntries(m.split("\n").map((line) => line.split(/: (.*)/s))));
+    }
   }
-  function receive({ type, data, lastEventId }) {
-    cursor = lastEventId;
-    if (type === "message") onData(JSON.parse(data));
-    if (type === "gap") onGap();
-    onState?.("open"); // only a message shows that the entity has answered
+  function receive({ event, data, id = "" }) {
+    if (event === "problem") return (status = JSON.parse(data).status);
+    const reset = event === "gap" || !cursor;
+    [cursor, failures] = [id, 0];
+    if (!event) onData(JSON.parse(data));
+    else if (reset) onReset?.();
+    onLive?.(true); // only a message shows that the entity has answered
   }
-  document.addEventListener("visibilitychange", connect);
-  onState?.("connecting");
-  connect();
 }
