@@ -1,10 +1,11 @@
 // The entry point. It polls the overview every two seconds and after each change of the membership.
 import { $, count, element, moment, replace, table } from "./dom.js";
 import { drawActors, topicsPoller } from "./actors.js";
-import { Poller, query, session } from "./api.js";
+import { Poller, query, session, watch } from "./api.js";
 import { Command } from "./command.js";
 import { Entities } from "./entities.js";
 import { Members } from "./members.js";
+import { isCountable } from "./names.js";
 import { Picture } from "./picture.js";
 import { Rates } from "./rates.js";
 import { route, takeToken, views } from "./route.js";
@@ -12,25 +13,28 @@ import { Unlock, keptToken } from "./unlock.js";
 
 const pause = 2000; // ms between two questions; more in a large cluster
 const soon = 150;
-const patience = 25000;
+const patience = 25000; // ms for an overview, which waits for the other nodes
 
 const picture = new Picture();
 const rates = new Rates();
-const command = new Command(commandEnded);
+const unlock = new Unlock(() => entities.open());
+const command = new Command(unlock, commandEnded);
 const members = new Members(command);
 const entities = new Entities(command, interval);
-const unlock = new Unlock(() => entities.open());
 const history = new Poller(() => 2.5 * interval(), drawHistory);
 const topics = topicsPoller(interval);
 const ownEvents = []; // results of commands that the serving node may not have recorded
-let timer, asking, cluster;
+let timer, asking, cluster, events;
+let serving; // the serving node, as it was last listed
+let leaving; // its UID, once it has begun to leave
 let front; // the view of the front page, which the first overview decides
 
 function interval() {
   return Math.max(pause, 40 * (cluster?.members.length ?? 0));
 }
 
-function commandEnded({ error, text }) {
+function commandEnded({ error, text, canceled }, name, { at }) {
+  if (!error && !canceled && ["leave", "drain"].includes(name) && at === serving?.address) leaving = serving.uid;
   ownEvents.push({ time: new Date().toISOString(), text: error ?? text });
   look(soon);
   history.now();
@@ -63,22 +67,38 @@ async function question() {
   }
 }
 
-function draw(all) {
-  if (!all) {
+// noteMember records the state of the serving node, and ignores other members.
+function noteMember(m) {
+  if (!m || m.address !== cluster?.node) return;
+  serving = m;
+  if (["leaving", "exiting"].includes(m.status)) leaving = m.uid;
+}
+
+function drawLost() {
+  const others = cluster?.members.filter((m) => m.address !== cluster.node).map((m) => m.address).slice(0, 8) ?? [];
+  const remedy = (others.length > 0 ? `open the admin page of another member: ${others.join(", ")}; ` : "") + "this page reconnects when the node is back";
+  if (leaving && leaving === serving.uid) {
+    show("live", "left", "node has left");
+    problems([{ text: "this node has left the cluster, so the page is out of date", remedy }]);
+  } else {
     show("live", "lost", "no response");
-    problems([{ member: "", urgent: true, text: "the node that serves this page is not responding, so the page is out of date",
-      remedy: "open the page of another node; this page reconnects automatically when the node is back" }]);
-    return;
+    problems([{ urgent: true, text: "the node that serves this page is not responding, so the page is out of date", remedy }]);
   }
+}
+
+function draw(all) {
+  if (!all) return drawLost();
   show("live", "open", "live");
   cluster = all.cluster;
+  cluster.members.forEach(noteMember);
+  const countable = isCountable(all);
   const work = workOf(all.shards);
-  rates.add(all.nodes, performance.now());
+  rates.add(all.nodes, performance.now(), countable);
   picture.draw(all, work);
   members.draw(all, work, rates);
   drawActors(all.nodes);
   document.body.classList.toggle("actors-only", cluster.id !== "" && !cluster.members.some(keepsData));
-  entities.setNodes(all.nodes);
+  entities.setNodes(all.nodes, countable);
   if (!front) {
     front = entities.hasTyped ? "entities" : "cluster";
     showView();
@@ -136,10 +156,10 @@ function drawRemoved(removed) {
 
 async function drawHistory() {
   if ($("cluster-view").hidden) return;
-  const { error, events, nodes } = await query("history");
+  const { error, events: recorded, nodes } = await query("history");
   if (error) return; // the list of problems reports it
   members.setHistory(nodes);
-  const all = [...events, ...ownEvents.filter((own) => !events.some((e) => e.text.endsWith(own.text)))];
+  const all = [...recorded, ...ownEvents.filter((own) => !recorded.some((e) => e.text.endsWith(own.text)))];
   all.sort((a, b) => new Date(a.time) - new Date(b.time)).reverse();
   replace($("log"), ...all.map((e) => element("li", {}, moment(e.time), element("span", {}, e.text))));
 }
@@ -165,18 +185,23 @@ function show(id, state, text) {
   $(id).lastElementChild.textContent = text;
 }
 
-// follow hears of changes at once. Without it, as when too many read, the page still asks.
+// follow hears of changes at once. Without it, as when too many read, the page still asks. A hidden tab does
+// not follow, because all tabs share six connections to a node.
 function follow() {
-  const events = new EventSource("events");
+  events?.close();
+  if (document.hidden) return;
+  const source = events = new EventSource("events");
   for (const type of ["MemberChanged", "ReachabilityChanged", "LeaderChanged", "ClusterShutdown", "SelfRemoved"]) {
-    events.addEventListener(type, () => { history.now(); look(soon); });
+    source.addEventListener(type, ({ data }) => { noteMember(JSON.parse(data).member); history.now(); look(soon); });
   }
-  events.addEventListener("ViewActive", () => look(soon));
-  events.addEventListener("error", () => { if (events.readyState === EventSource.CLOSED) setTimeout(follow, 10 * pause); });
+  source.addEventListener("ViewActive", () => look(soon));
+  source.addEventListener("error", () => { if (source.readyState === EventSource.CLOSED) setTimeout(follow, 10 * pause); });
 }
 
 $("skip").addEventListener("click", (event) => { event.preventDefault(); $("main").focus(); });
 addEventListener("hashchange", showView);
+document.addEventListener("visibilitychange", follow);
 showView();
 follow();
 ask();
+watch(drawLost);

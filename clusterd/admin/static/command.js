@@ -1,6 +1,7 @@
 // What changes something: it needs the token, and is tried as a dry run before it is done.
-import { $, button, replace } from "./dom.js";
-import { session } from "./api.js";
+import { $, button, hint, replace } from "./dom.js";
+import { post, session } from "./api.js";
+import { takeValue } from "./unlock.js";
 
 const commands = {
   leave: { title: (v) => `Stop ${v.at}`, about: "The node hands off its entities, leaves the cluster and stops.", go: "Leave" },
@@ -27,10 +28,11 @@ const clusterCommands = [
 ];
 
 export class Command {
-  constructor(done) {
-    this.done = done;
+  constructor(unlock, done) {
+    [this.unlock, this.done] = [unlock, done];
     for (const c of clusterCommands) $("whole").appendChild(this.button(c)).classList.toggle("needs-data", Boolean(c.needsData));
     $("cancel").addEventListener("click", () => $("command").close());
+    $("command").addEventListener("close", () => takeValue($("token")));
     $("go").addEventListener("click", (event) => event.detail > 1 && event.preventDefault()); // a double click must not confirm its own preview
     $("command-form").addEventListener("submit", (event) => { event.preventDefault(); this.next(); });
     $("command-form").elements.level.addEventListener("change", () => this.ask());
@@ -51,74 +53,80 @@ export class Command {
     $("command-title").textContent = commands[name].title(values);
     $("command-about").textContent = commands[name].about;
     $("command-level").hidden = name !== "loglevel";
+    replace($("command-error"));
     this.ask();
-    $("token").value ||= session.token;
+    this.showToken();
     $("command").showModal();
-    $("token").focus();
+    $(session.token ? "go" : "token").focus();
   }
+
+  // showToken asks for the token only while the page is locked.
+  showToken() { $("token").disabled = $("command-token").hidden = Boolean(session.token); }
 
   // ask begins anew: what was tried is not what would be done now.
   ask() {
     this.tried = false;
     this.question = Symbol();
     $("effect").hidden = true;
+    $("go").disabled = false;
     $("go").textContent = "Preview";
     $("go").classList.remove("danger");
   }
 
   async next() {
-    const [dry, question] = [!this.tried, this.question];
+    const { name, values, question } = this, dry = !this.tried;
     $("go").disabled = true;
-    const answer = await (this.name === "drain" && !dry ? this.drain() : this.post(this.name, dry));
+    const answer = await (dry ? this.preview() : name === "drain" ? this.drain() : this.post(name, values, false));
+    if (question === this.question && $("command").open) this.show(answer, dry);
+    else if (answer.error && !dry) replace($("command-error"), hint(`${commands[name].title(values)}: ${answer.error}`, "warning"));
+    if (!dry) this.done(answer, name, values);
+  }
+
+  async preview() {
+    const { name, values } = this;
+    const error = !session.token && await this.unlock.attempt(takeValue($("token")));
+    return error ? { error } : this.post(name, values, true);
+  }
+
+  show({ error, text }, dry) {
+    if (!error && !dry) return $("command").close();
+    this.showToken();
     $("go").disabled = false;
-    if (question !== this.question) { // the dialog is about something else by now
-      if (!dry) this.done(answer);
-      return;
-    }
     $("effect").hidden = false;
-    $("effect").className = answer.error ? "bad" : "";
-    $("effect").textContent = answer.error ?? (dry ? `This would happen: ${answer.text}.` : `Done: ${answer.text}.`);
-    if (answer.error) return;
-    this.tried = dry;
-    if (dry) {
-      $("go").textContent = commands[this.name].go;
-      $("go").classList.add("danger");
-      return;
-    }
-    $("command").close();
-    this.done(answer);
+    $("effect").className = error ? "bad" : "";
+    $("effect").textContent = error ?? `This would happen: ${text}.`;
+    $(session.token ? "effect" : "token").focus(); // there, a repeated Enter confirms nothing
+    if (error) return;
+    this.tried = true;
+    $("go").textContent = commands[this.name].go;
+    $("go").classList.add("danger");
   }
 
   // drain shows the progress for as long as the dialog stays open, and then makes the node leave.
   async drain() {
-    const [question, address] = [this.question, this.values.at];
+    const { question, values } = this;
     const open = () => question === this.question && $("command").open;
     let first;
     while (open()) {
-      const progress = await this.post("drain", false);
+      const progress = await this.post("drain", values, false);
       if (progress.error) return progress;
       if (!open()) break;
       first ??= progress;
       if (progress.keep_directory && !first.keep_directory) return { error: `The drain cannot continue: ${progress.text}` };
       if (progress.done) {
-        const left = await this.post("leave", false);
+        const left = await this.post("leave", values, false);
         return left.error ? left : { text: `${progress.text}; ${left.text}` };
       }
       $("effect").className = "";
       $("effect").textContent = `${progress.text}.`;
       await new Promise((resolve) => setTimeout(resolve, 1000));
     }
-    return { text: `the drain of ${address} was canceled; the node keeps running` };
+    return { text: `the drain of ${values.at} was canceled; the node keeps running`, canceled: true };
   }
 
-  async post(name, dry) {
-    const body = new URLSearchParams({ ...this.values, "dry-run": dry });
-    if (name === "loglevel") body.set("level", $("command-form").elements.level.value);
-    try {
-      const response = await fetch(name, { method: "POST", body, headers: { Authorization: `Bearer ${$("token").value}` } });
-      return await response.json();
-    } catch {
-      return { error: "The node did not respond. The command may or may not have taken effect." };
-    }
+  async post(name, values, dry) {
+    const level = name === "loglevel" && { level: $("command-form").elements.level.value };
+    const answer = await post(name, { ...values, ...level, "dry-run": dry });
+    return answer.status === 401 ? { error: "Wrong token. Press Lock, and enter the PANDO_TOKEN that all nodes must share." } : answer;
   }
 }

@@ -11,10 +11,15 @@ import { loadParked, loadProjections, loadTypes } from "./stored.js";
 
 export class Entities {
   constructor(command, pause) {
-    const shown = () => !$("activity-view").hidden || !($("entities-view").hidden || $("browse").hidden);
-    const poller = (factor, poll) => new Poller(() => factor * pause(), () => shown() && poll());
+    const shown = () => !$("activity-view").hidden || !$("entities-view").hidden;
+    const listsShown = () => shown() && ($("entities-view").hidden || !$("browse").hidden);
+    const poller = (factor, wanted, poll) => new Poller(() => factor * pause(), () => wanted() && poll());
     [this.failures, this.listing, this.entity] = [new Failures(), new Listing(), new Entity(command)];
-    this.pollers = [poller(1, () => this.loadActivity()), poller(5, () => loadParked(command)), poller(5, () => loadProjections(command))];
+    this.pollers = [
+      poller(1, shown, () => this.loadActivity()), // an entity's page also shows its warning
+      poller(5, listsShown, () => loadParked(command)),
+      poller(5, listsShown, () => loadProjections(command)),
+    ];
     $("list-types").addEventListener("click", loadTypes);
     $("built-in").addEventListener("change", () => this.refresh());
   }
@@ -25,8 +30,8 @@ export class Entities {
     return (own.length ? own : this.listing.hosted).some(isTyped);
   }
 
-  setNodes(nodes) {
-    this.listing.drawCount(nodes);
+  setNodes(nodes, countable) {
+    Object.assign(this.listing, { nodes, countable }).drawCount();
     const kinds = [...new Set(nodes.flatMap((n) => n.kinds ?? []).map((k) => k.kind))].sort((a, b) => kindName(a).localeCompare(kindName(b)));
     if (String(kinds) === String(this.listing.hosted)) return;
     this.listing.hosted = kinds;

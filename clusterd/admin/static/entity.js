@@ -1,6 +1,7 @@
-// The page of one entity. Failing work comes first, then its data, and last its place in the cluster.
+// The page of one entity: a snapshot, so that it does not change while it is read.
+// Failing work comes first, then its data, and last its place in the cluster.
 import { $, button, count, element, hint, moment, table } from "./dom.js";
-import { query, session } from "./api.js";
+import { isTemporary, query, retryPause, session } from "./api.js";
 import { handler, reason } from "./failures.js";
 import { isTyped, kindName } from "./names.js";
 import { Pager } from "./pager.js";
@@ -17,18 +18,28 @@ export class Entity {
     $("entity-refresh").addEventListener("click", () => this.open(this.ref));
   }
 
-  async open({ kind, id }) {
-    const ref = this.ref = { kind, id };
+  open({ kind, id }) {
     $("entity-name").replaceChildren(element("a", { href: entitiesHash({ kind }) }, kindName(kind)), element("span", {}, "/"), element("bdi", {}, id));
     $("entity").replaceChildren(hint("Loading…"));
-    const repairable = session.token && isTyped(kind);
-    $("entity-delete").hidden = !repairable;
+    $("entity-time").replaceChildren();
+    $("entity-delete").hidden = true;
     $("entity-name").focus();
+    this.load(this.ref = { kind, id });
+  }
+
+  async load(ref) {
+    const repairable = session.token && isTyped(ref.kind);
     const e = await query("entity", { ...ref, contents: Boolean(session.token) });
+    const retired = e.status === 404 && repairable && (await query("dump", { ...ref, limit: 1 })).records?.length > 0;
     if (ref !== this.ref) return;
-    const unhosted = e.status === 404 && repairable;
-    const parts = unhosted ? [storedRecords(ref)] : e.error ? [hint(e.error, "warning")] : details(ref, e, this.command);
+    const parts = retired ? [storedRecords(ref)] : e.error ? [hint(e.error, "warning")] : details(ref, e, this.command);
     $("entity").replaceChildren(...parts.filter(Boolean));
+    if (e.error && !retired) {
+      if (isTemporary(e)) setTimeout(() => ref === this.ref && $("entity").checkVisibility() && this.load(ref), retryPause);
+      return;
+    }
+    $("entity-time").replaceChildren("Snapshot from ", moment(new Date().toISOString()));
+    $("entity-delete").hidden = !repairable;
     if (repairable) this.addParked(ref);
   }
 
@@ -61,7 +72,7 @@ function details(ref, e, command) {
       state && panel({ title: "State", note: version && `version ${version}` }, block(state)),
       (tasks || timers) && element("div", { class: "stack" }, tasks && taskPanel(tasks, cancel), timers && timerPanel(timers, cancel))),
     ...maps.map((map) => mapPanel(ref, map)),
-    history && panel({ title: "History", note: "newest first" }, typed ? pagedHistory(ref, history) : eventTable(history.toReversed())),
+    history && panel({ title: "History", note: "newest first" }, typed ? pagedHistory(ref) : eventTable(history.toReversed())),
     placement(e),
   ];
 }
@@ -82,16 +93,14 @@ const taskPanel = (tasks, cancel) => panel({ title: "Tasks" }, element("div", { 
 const timerPanel = (timers, cancel) => panel({ title: "Timers" }, element("div", { class: "scroll" }, ...timers.map((t) =>
   work(t, cancel(t), t.parked ? "parked since " : "due ", moment(t.due), t.repeats && ` · repeats ${t.repeats}`))));
 
-// pagedRecords pages through GET /dump. A node of an earlier release cannot serve that, so the fallback
-// shows what the lookup has returned.
 function pagedRecords(values, draw, options) {
   return new Pager({ path: "dump", values: { ...values, limit: pageSize }, draw: ({ records }) => draw(records ?? []), ...options }).element;
 }
 
-function mapPanel(ref, { name, count: total, items = [] }) {
+function mapPanel(ref, { name, count: total }) {
   const draw = (records) => itemTable(records.map((r) => ({ key: r.key, value: recordValue(r) })));
   let reverse = false;
-  const pages = () => pagedRecords({ ...ref, map: name, reverse }, draw, { fallback: itemTable(items) });
+  const pages = () => pagedRecords({ ...ref, map: name, reverse }, draw);
   const body = element("div", {}, pages());
   const action = total > pageSize && button("Reverse", "Reverse the order", () => {
     reverse = !reverse;
@@ -100,9 +109,9 @@ function mapPanel(ref, { name, count: total, items = [] }) {
   return panel({ title: `Map ${name}`, note: count(total, "item"), action }, body);
 }
 
-function pagedHistory(ref, newest) {
+function pagedHistory(ref) {
   const draw = (records) => eventTable(records.map((r) => ({ number: r.key, time: r.time, type: r.name, data: recordValue(r) })));
-  return pagedRecords({ ...ref, history: true, reverse: true }, draw, { labels: ["Newer", "Older"], fallback: eventTable(newest.toReversed()) });
+  return pagedRecords({ ...ref, history: true, reverse: true }, draw, { labels: ["Newer", "Older"] });
 }
 
 function storedRecords(ref) {

@@ -43,13 +43,12 @@ export function handler(h) {
     h.stack ? element("pre", { tabindex: 0 }, h.stack) : null);
 }
 
-function drawWork({ overdue, failing = { count: 0 } }) {
+function drawWork({ overdue, failing }) {
   const total = overdue.count + failing.count;
   const rows = [...(overdue.oldest ?? []).map((w) => work(w, true)), ...(failing.oldest ?? []).map((w) => work(w, false))];
   $("failing-panel").hidden = total === 0;
   $("failing-count").textContent = shownOf(rows.length, total);
-  replace($("failing"), overdue.earlier_nodes && hint(`Failing work is not reported by ${count(overdue.earlier_nodes, "node")} of an earlier release.`, "warning"),
-    rows.length === 0 ? hint("Enter the admin token to see the entities and reasons.") : element("div", { class: "scroll" }, ...rows));
+  replace($("failing"), rows.length === 0 ? hint("Enter the admin token to see the entities and reasons.") : element("div", { class: "scroll" }, ...rows));
 }
 
 function work(w, overdue) {

@@ -40,7 +40,7 @@ export class Listing {
     $("search-button").textContent = this.listable ? "Search" : "Look up";
     $("listing-title").textContent = kindName(this.kind) || "Entities";
     this.drawKinds();
-    this.drawCount(this.nodes);
+    this.drawCount();
     $("ids").replaceChildren(this.listable ? this.list(this.kind, prefix) : hint(this.whyUnlisted(), "empty"));
   }
 
@@ -51,16 +51,17 @@ export class Listing {
     $("ids").replaceChildren(this.list(kind, prefix));
   }
 
-  // list stays on its page if the search is the same, as it is when the user returns from an entity.
+  // list stays on its page if the search is the same, as it is when the user returns from an entity or reloads.
   list(kind, prefix) {
     if (this.pager?.values.kind === kind && this.pager.values.prefix === prefix) {
       this.pager.load();
     } else {
       const fallback = prefix && lookUp(kind, prefix);
-      const values = { kind, prefix, limit: pageSize };
-      this.pager = isTyped(kind) ?
-        new Pager({ path: "list", values, optional: { states: true }, draw: (page) => storedTable(kind, prefix, page), fallback }) :
-        new Pager({ path: "list", values: { ...values, running: true }, draw: (page) => runningTable(kind, prefix, page), fallback });
+      const values = { kind, prefix, limit: pageSize, [isTyped(kind) ? "states" : "running"]: true };
+      const draw = (page) => (isTyped(kind) ? storedTable(kind, prefix, page) : runningTable(kind, prefix, page));
+      const kept = history.state?.kind === kind && history.state.prefix === prefix;
+      const moved = (cursors) => history.replaceState({ kind, prefix, cursors }, "");
+      this.pager = new Pager({ path: "list", values, draw, fallback, moved, cursors: kept ? history.state.cursors : [] });
     }
     return this.pager.element;
   }
@@ -80,13 +81,14 @@ export class Listing {
   }
 
   // drawCount sums the nodes' reports, which cover only their caches if the entities are in a database.
-  drawCount(nodes) {
-    this.nodes = nodes;
+  drawCount() {
+    const { nodes, countable } = this;
     const parts = nodes.flatMap((n) => n.kinds ?? []).filter((k) => k.kind === this.kind);
     const total = parts.reduce((sum, k) => sum + k.entities, 0).toLocaleString("en");
     const database = nodes.find((n) => n.database)?.database;
     const what = !parts[0]?.durable ? "running" : database ? `cached from ${database.system}` : "stored";
-    $("kind-count").textContent = parts.length === 0 ? "" : `${nodes.every((n) => n.kinds && n.healthy) ? "" : "at least "}${total} ${what}`;
+    const partial = what !== "stored" && !nodes.every((n) => n.kinds && n.healthy);
+    $("kind-count").textContent = parts.length === 0 ? "" : what === "stored" && !countable ? "Count unavailable" : `${partial ? "at least " : ""}${total} ${what}`;
   }
 
   drawKinds() {

@@ -22,6 +22,7 @@ export class Members {
   draw({ cluster, nodes, shards, problems }, work, rates) {
     const reports = new Map(nodes.map((n) => [n.address, n]));
     const members = cluster.members.slice(0, most);
+    const outage = problems.some((p) => ["store_shards_without_primary", "ring_quorum_lost"].includes(p.code));
     for (const [address, card] of this.cards) {
       if (members.some((m) => m.address === address)) continue;
       card.remove();
@@ -34,11 +35,12 @@ export class Members {
       const bad = !m.reachable || m.status === "down";
       card.dataset.status = state(m);
       const [health, severity] = healthOf(reports.get(m.address), problems.filter((p) => p.member === m.address));
+      const stranded = !severity && outage && (m.meta?.durable || m.meta?.ring || reports.get(m.address).database);
       card.classList.toggle("bad", bad || severity === "bad");
       const [top, tags, figures, , buttons] = card.children;
       top.replaceChildren(element("code", { title: `UID ${m.uid}` }, m.address), m.leader ? crown() : "",
         element("span", { class: "badge " + (bad ? "bad" : m.status === "up" ? "" : "busy") }, state(m)),
-        bad ? "" : element("span", { class: "badge " + severity }, health));
+        bad ? "" : element("span", { class: "badge " + (stranded ? "bad" : severity) }, stranded ? "data unavailable" : health));
       tags.replaceChildren(...tagsOf(m, cluster).map((tag) => element("span", {}, tag)));
       figures.replaceChildren(...figuresOf(m.address, reports.get(m.address), shards, work, rates)
         .flatMap(([name, value]) => [element("dt", {}, name), element("dd", {}, value)]));
@@ -109,7 +111,8 @@ function figuresOf(address, report, shards, work, rates) {
   if (copies || primaries) rows.push(["Shards", `primary of ${primaries}` + (copies ? `, replica of ${copies}` : "")]);
   if (!report?.kinds) return rows; // it has told nothing of itself
   const entities = report.kinds.reduce((sum, k) => sum + k.entities, 0);
-  if (report.kinds.length) rows.push([entitiesLabel([report]), entities.toLocaleString("en")]);
+  const orphans = durable.some((s) => !s.primary && s.replicas.includes(address)); // nobody counts their entities
+  if (report.kinds.length) rows.push([entitiesLabel([report]), orphans ? "count unavailable" : entities.toLocaleString("en")]);
   if (report.kinds.length > 1) rows.push(...report.kinds.filter((k) => !k.durable).slice(0, mostKinds).map((k) => ["· " + k.kind, k.entities.toLocaleString("en")]));
   const db = report.database;
   if (db) rows.push(["Database", `${db.system}, ${db.available ? "available" : "unavailable"}`], ["Cache", bytes(db.cached_bytes)]);

@@ -12,7 +12,7 @@ const curves = [
   { name: "Messages between nodes", show: perSecond, of: (now, rate) => rate((n) => n.traffic?.sent) },
   { name: "Bytes between nodes", show: (n) => bytes(n) + "/s", of: (now, rate) => rate((n) => n.traffic?.sent_bytes) },
   { name: "Slowest acknowledgement", show: (n) => `${(1000 * n).toFixed(1)} ms`, of: (now) => Math.max(0, ...now.map((n) => n.traffic?.ack_latency_seconds ?? 0)) },
-  { name: "Entities", label: entitiesLabel, show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
+  { name: "Entities", label: entitiesLabel, needsAll: true, show: short, of: (now) => sum(now, (n) => sum(n.kinds ?? [], (k) => k.entities)) },
   { name: "Waiting messages", show: short, of: (now) => sum(now, (n) => n.waiting_messages + (n.queued_messages ?? 0)) },
   { name: "Dead letters", show: perSecond, of: (now, rate) => rate(lost), alarm: true },
 ];
@@ -31,7 +31,7 @@ export class Rates {
   }
 
   // add takes what the nodes report at a time in ms.
-  add(nodes, at) {
+  add(nodes, at, countable) {
     const seconds = (at - this.at) / 1000;
     const told = nodes.filter((n) => n.kinds); // the others did not answer
     const gain = (n, f) => {
@@ -43,7 +43,7 @@ export class Rates {
       const value = first ? c.of(told, () => 0) : c.of(told, (f) => sum(told, (n) => gain(n, f)));
       this.points[i] = [...this.points[i], value].slice(-kept);
       if (c.label) this.tiles[i].name.textContent = c.label(told);
-      this.tiles[i].value.textContent = c.show(value);
+      this.tiles[i].value.textContent = c.needsAll && !countable ? "unknown" : c.show(value);
       this.tiles[i].value.classList.toggle("bad", Boolean(c.alarm && value > 0));
       this.tiles[i].line.setAttribute("d", curve(this.points[i]));
       this.tiles[i].chart.setAttribute("viewBox", `0 0 ${Math.max(least, this.points[i].length) - 1} 20`);

@@ -2,6 +2,7 @@
 import { $, hint, replace } from "./dom.js";
 import { query, session } from "./api.js";
 
+const wrongToken = "Wrong token. Use this node's PANDO_TOKEN.";
 const key = "token " + location.pathname; // a proxy may serve several clusters at one origin
 
 // storage returns undefined if the browser blocks it.
@@ -23,20 +24,33 @@ export function lock() {
 export class Unlock {
   constructor(unlocked) {
     this.unlocked = unlocked;
-    $("unlock").addEventListener("submit", (event) => { event.preventDefault(); this.submit($("unlock-token").value.trim()); });
+    $("unlock").addEventListener("submit", (event) => { event.preventDefault(); this.submit(takeValue($("unlock-token"))); });
     $("lock").addEventListener("click", lock);
   }
 
+  // submit unlocks the page, or shows why it cannot.
   async submit(token) {
-    $("unlock-token").value = "";
-    const sendable = /^[!-~]+$/.test(token);
-    const { error, status } = sendable ? await query("parked", { scope: "node" }, token) : { error: "a token is ASCII text without spaces" };
-    replace($("unlock-error"), error && hint(`The token was not accepted: ${error}`, "warning"));
+    const error = await this.attempt(token);
+    replace($("unlock-error"), error && hint(error, "warning"));
+  }
+
+  // attempt unlocks the page, or returns why it cannot.
+  async attempt(token) {
+    const sendable = /^[ -~]+$/.test(token);
+    const { error, status } = sendable ? await query("parked", { scope: "node" }, token) : { error: wrongToken, status: 401 };
     if (status === 401 && token === keptToken()) storage().removeItem(key);
-    if (error) return;
+    $("lock").hidden = Boolean(error) && !session.token && !keptToken();
+    if (error) return status === 401 ? wrongToken : `The token cannot be checked: ${error}`;
     storage()?.setItem(key, token);
     session.token = token;
-    [$("unlock").hidden, $("lock").hidden] = [true, false];
+    $("unlock").hidden = true;
     this.unlocked();
   }
+}
+
+// takeValue empties a field, so that no token stays behind in it.
+export function takeValue(input) {
+  const value = input.value.trim();
+  input.value = "";
+  return value;
 }
