@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-var pictures = flag.String("pictures", "", "`folder` for pictures of the admin page")
+var pictures = flag.String("pictures", "", "`folder` for screenshots")
 
 // pageTime is how long a page may take to tell what is so: the machine may be busy.
 const pageTime = 2 * time.Minute
@@ -95,14 +95,7 @@ func (s *store) write(ctx context.Context) {
 // openAdmin opens the admin page of node 0.
 func openAdmin(t *testing.T, browser context.Context, address string) *page {
 	t.Helper()
-	ctx, cancel := chromedp.NewContext(browser)
-	t.Cleanup(cancel)
-	if err := chromedp.Run(ctx); err != nil {
-		t.Fatal(err)
-	}
-	p := &page{t, ctx}
-	p.run(chromedp.EmulateViewport(1280, 900), chromedp.Navigate("http://"+address+"/"))
-	return p
+	return newTab(t, browser, "http://"+address+"/", 1280, 900)
 }
 
 // text is what an element shows.
@@ -126,7 +119,13 @@ func (p *page) says(selector, want string) {
 // command presses a button by keyboard.
 func (p *page) command(selector string) {
 	p.t.Helper()
-	p.run(chromedp.Focus(selector, chromedp.ByQuery), chromedp.KeyEvent("\r"), chromedp.WaitVisible("[data-testid=token]", chromedp.ByQuery))
+	p.run(chromedp.Focus(selector, chromedp.ByQuery), chromedp.KeyEvent("\r"), chromedp.WaitVisible("#go", chromedp.ByQuery))
+}
+
+// confirmByKeyboard moves from a command's preview past Cancel to its button, and presses that.
+func (p *page) confirmByKeyboard() {
+	p.t.Helper()
+	p.run(chromedp.KeyEvent("\t\t\r"))
 }
 
 func (p *page) picture(name string) {
@@ -159,9 +158,9 @@ func TestSystemAdminPage(t *testing.T) {
 	p.click(".whole summary")
 	p.lateDryRun()
 	p.command("#whole button")
-	p.run(chromedp.KeyEvent(adminToken + "\r")) // the field has the focus
-	p.says("[data-testid=effect]", "can no longer roll back")
 	p.run(chromedp.KeyEvent("\r"))
+	p.says("[data-testid=effect]", "can no longer roll back")
+	p.confirmByKeyboard()
 	p.says("[data-testid=problems]", "No problems found")
 	p.rest("three-nodes")
 	p.run(scheme("dark"))
@@ -186,20 +185,18 @@ func TestSystemAdminPage(t *testing.T) {
 	gone := nodes.listen[5]
 	p.says("[data-testid=members]", gone)
 	p.command(fmt.Sprintf("[data-address=%q] button", gone))
-	p.run(chromedp.KeyEvent("not the token\r"))
-	p.says("[data-testid=effect]", "require this node's token")
-	p.run(chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(adminToken+"\r"))
+	p.run(chromedp.KeyEvent("\r"))
 	p.says("[data-testid=effect]", gone+" hands off")
 	p.picture("dry-run")
 	p.says("[data-testid=members]", gone) // a dry run changes nothing
-	p.run(chromedp.KeyEvent("\r"))
+	p.confirmByKeyboard()
 	p.says("[data-testid=summary]", "4 members")
 
 	drained := nodes.listen[4]
 	p.command(fmt.Sprintf(`[aria-label="Drain %s"]`, drained))
 	p.run(chromedp.KeyEvent("\r"))
 	p.says("[data-testid=effect]", drained+" copies its replicas")
-	p.run(chromedp.KeyEvent("\r"))
+	p.confirmByKeyboard()
 	p.says("[data-testid=effect]", "are left to copy")
 	p.says("[data-testid=log]", drained+" is drained")
 	p.says("[data-testid=summary]", "3 members")
@@ -236,7 +233,7 @@ func (p *page) lateDryRun() {
 	if got, want := p.text("#go"), "Preview"; got != want {
 		p.t.Fatalf("after the dry run of another command the button says %q, want %q", got, want)
 	}
-	p.run(chromedp.Evaluate(`document.getElementById("token").value = ""`, nil), chromedp.Click("#cancel", chromedp.ByQuery))
+	p.run(chromedp.Click("#cancel", chromedp.ByQuery))
 }
 
 // rest takes a picture once the curves have some points.

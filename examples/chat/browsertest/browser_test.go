@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
 
 	"github.com/pando-go/pando/examples/internal/proctest"
@@ -60,8 +61,8 @@ type page struct {
 	ctx context.Context
 }
 
-// open enters a room as a user, on the node behind address.
-func open(t *testing.T, browser context.Context, address, room, user string) *page {
+// newTab opens a URL in a tab that stays visible, as in a window of its own.
+func newTab(t *testing.T, browser context.Context, url string, width, height int64) *page {
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(browser)
 	t.Cleanup(cancel)
@@ -69,18 +70,62 @@ func open(t *testing.T, browser context.Context, address, room, user string) *pa
 		t.Fatal(err)
 	}
 	p := &page{t, ctx}
-	query := url.Values{"room": {room}, "user": {user}}
-	p.run(chromedp.EmulateViewport(1440, 860), chromedp.Navigate("http://"+address+"/?"+query.Encode()))
-	proctest.Eventually(t, upTime, func() error {
-		if got := p.attribute("[data-testid=connection]", "state"); got != "open" {
-			return fmt.Errorf("%s's connection is %q, want open", user, got)
-		}
-		if p.home() == "" {
-			return fmt.Errorf("%s's page does not know where the room is", user)
+	p.run(emulation.SetFocusEmulationEnabled(true), chromedp.EmulateViewport(width, height), chromedp.Navigate(url))
+	return p
+}
+
+// open enters a room as a user, on the node behind address.
+func open(t *testing.T, browser context.Context, address, room, user string) *page {
+	t.Helper()
+	p := newTab(t, browser, "http://"+address+"/?"+url.Values{"room": {room}, "user": {user}}.Encode(), 1440, 860)
+	p.waitForRoom()
+	return p
+}
+
+func (p *page) waitForRoom() {
+	p.t.Helper()
+	p.waitFor(`document.querySelector("#connection").dataset.state === "open" && document.querySelector("#room-home").dataset.home`)
+}
+
+// check runs a subtest in the same tab.
+func (p *page) check(name string, test func(p *page)) {
+	p.t.Run(name, func(t *testing.T) { test(&page{t, p.ctx}) })
+}
+
+func (p *page) evaluate(script string) {
+	p.t.Helper()
+	p.run(chromedp.Evaluate("{"+script+"}", new(*runtime.RemoteObject)))
+}
+
+// waitFor waits until a JavaScript expression is true.
+func (p *page) waitFor(condition string) {
+	p.t.Helper()
+	proctest.Eventually(p.t, pageTime, func() error {
+		var ok bool
+		if err := chromedp.Run(p.ctx, chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok { // it fails during navigation
+			return fmt.Errorf("waiting for %s (error: %v)", condition, err)
 		}
 		return nil
 	})
-	return p
+}
+
+// wantTrue checks a JavaScript expression once.
+func (p *page) wantTrue(condition string) {
+	p.t.Helper()
+	var ok bool
+	if p.run(chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok {
+		p.t.Errorf("got false for %s", condition)
+	}
+}
+
+// asksBeforeClosing is true if the page wants the browser to ask before it closes or reloads the tab.
+const asksBeforeClosing = `!dispatchEvent(new Event("beforeunload", { cancelable: true }))`
+
+// setHidden makes the page believe that its tab is in the background, or in front again.
+func (p *page) setHidden(hidden bool) {
+	p.t.Helper()
+	p.evaluate(fmt.Sprintf(`Object.defineProperty(document, "hidden", {value: %v, configurable: true});
+		document.dispatchEvent(new Event("visibilitychange"))`, hidden))
 }
 
 func (p *page) run(actions ...chromedp.Action) {

@@ -18,14 +18,14 @@ const (
 	upTime = time.Minute
 )
 
-// cluster is three processes of the chat command.
+// cluster is several processes of the chat command.
 type cluster struct {
 	t            *testing.T
 	listen, http []string
 	nodes        []*proctest.Process
 }
 
-// startCluster starts three nodes and waits until they agree.
+// startCluster starts a node for each address, and waits until they agree.
 func startCluster(t *testing.T, listen, pages []string) *cluster {
 	t.Helper()
 	program := proctest.Build(t, "examples/chat")
@@ -55,8 +55,24 @@ func (c *cluster) kill(address string) {
 	c.nodes[i].Kill()
 }
 
-// roomOn finds a room that node i hosts, once it hosts any.
-func (c *cluster) roomOn(i int) (room string) {
+// waitForRemoval waits until the last node is gone from the others' lists, and forgets it.
+func (c *cluster) waitForRemoval(t *testing.T) {
+	t.Helper()
+	last := len(c.listen) - 1
+	gone := c.listen[last]
+	c.listen, c.http, c.nodes = c.listen[:last], c.http[:last], c.nodes[:last]
+	for _, page := range c.http {
+		proctest.Eventually(t, backTime, func() error {
+			if got, err := statuses(page); err != nil || got[gone] != "" {
+				return fmt.Errorf("%s: got members %v, %v, want them without %s", page, got, err, gone)
+			}
+			return nil
+		})
+	}
+}
+
+// roomOn finds a room that node i hosts, once it has its share. The name begins with prefix.
+func (c *cluster) roomOn(i int, prefix string) (room string) {
 	c.t.Helper()
 	proctest.Eventually(c.t, upTime, func() error {
 		answer, err := http.Get("http://" + c.http[0] + "/slots")
@@ -79,7 +95,7 @@ func (c *cluster) roomOn(i int) (room string) {
 			return fmt.Errorf("the shares are %v", shares)
 		}
 		for n := 0; ; n++ {
-			room = fmt.Sprint("room", n)
+			room = fmt.Sprint(prefix, n)
 			slot := slots.Of(room)
 			for _, r := range list {
 				if r.First <= slot && slot <= r.Last && r.Home == c.listen[i] {
@@ -92,7 +108,18 @@ func (c *cluster) roomOn(i int) (room string) {
 }
 
 // members asks one node for the addresses of those that are up.
-func members(page string) ([]string, error) {
+func members(page string) (up []string, err error) {
+	all, err := statuses(page)
+	for address, status := range all {
+		if status == "up" {
+			up = append(up, address)
+		}
+	}
+	return up, err
+}
+
+// statuses asks one node for the status of each member, by address.
+func statuses(page string) (map[string]string, error) {
 	web := http.Client{Timeout: 5 * time.Second}
 	answer, err := web.Get("http://" + page + "/members")
 	if err != nil {
@@ -105,11 +132,9 @@ func members(page string) ([]string, error) {
 	if err := json.NewDecoder(answer.Body).Decode(&s); err != nil {
 		return nil, err
 	}
-	var up []string
+	all := map[string]string{}
 	for _, m := range s.Members {
-		if m.Status == "up" {
-			up = append(up, m.Address)
-		}
+		all[m.Address] = m.Status
 	}
-	return up, nil
+	return all, nil
 }

@@ -82,6 +82,17 @@ func TestSystemDataPage(t *testing.T) {
 		inNewTab("failure", func(p *page) { p.checkFailedCall(s) })
 		inNewTab("retry", func(p *page) { p.checkRetry(s) })
 		inNewTab("delete", func(p *page) { p.checkDelete(s) })
+		if database == "" {
+			return // the rest does not depend on the backend, and TestSystemAdminPageInOutages uses the embedded one
+		}
+		inNewTab("held Enter", func(p *page) { p.checkHeldEnterOnDelete(s) })
+		inNewTab("wrong token", (*page).checkWrongToken)
+		inNewTab("token in a dialog", (*page).checkTokenInDialog)
+		inNewTab("snapshot", (*page).checkSnapshot)
+		inNewTab("error after Cancel", (*page).checkErrorAfterCancel)
+		inNewTab("mistyped kind", (*page).checkMistypedKind)
+		inNewTab("list after a reload", (*page).checkListAfterReload)
+		inNewTab("list after a failure", (*page).checkListAfterFailure)
 	})
 }
 
@@ -166,9 +177,10 @@ func (p *page) browseRecords(text string) {
 	p.click(items + "header button")
 	p.says(items+"tr:first-child", "seat-55")
 
-	p.rewrite("dump", `({ error: "upgrade that node first" })`)
+	p.rewrite("dump", `window.repaired ? body : { error: "the shard has no primary" }`)
 	p.click("#entity-refresh")
-	p.says(events, "upgrade that node first")
+	p.says(events, "the shard has no primary")
+	p.evaluate(`window.repaired = true`)
 	p.says(events, "seat-55")
 }
 
@@ -234,7 +246,7 @@ func (p *page) checkLayouts(name string) {
 	for _, width := range []int64{375, 1280} {
 		var images, overflow int
 		p.run(chromedp.EmulateViewport(width, 760),
-			chromedp.Evaluate(`document.querySelectorAll("main img").length`, &images),
+			chromedp.Evaluate(`document.querySelectorAll("main img:not(.empty img)").length`, &images),
 			chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &overflow))
 		if images > 0 || overflow > 0 {
 			p.t.Errorf("%s at %d pixels: users' text became %d elements, and the page is %d pixels too wide", name, width, images, overflow)

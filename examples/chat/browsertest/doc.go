@@ -1,5 +1,5 @@
 // Package browsertest drives pages in Chromium: both chats, with two people on a
-// real cluster whose nodes are killed, and the page of clusterd/admin. It is a
+// real cluster whose nodes are stopped, paused and killed, and the page of clusterd/admin. It is a
 // module of its own, so that nobody who uses Pando gets a browser driver with it.
 //
 //	go test ./...            needs Chromium, and skips without it unless CI=true

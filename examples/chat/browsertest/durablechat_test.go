@@ -3,14 +3,14 @@ package browsertest
 import (
 	"context"
 	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/chromedp/cdproto/emulation"
-	"github.com/chromedp/cdproto/runtime"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 
 	"github.com/pando-go/pando/examples/internal/proctest"
@@ -36,6 +36,22 @@ func TestSystemDurableChat(t *testing.T) {
 	ada.write(markup)
 	agree(ada, other)
 
+	ada.check("long line", checkLongLine)
+	ada.check("late reply", func(p *page) {
+		p.evaluate(`const original = fetch;
+			fetch = async (url, options) => {
+				const response = await original(url, options);
+				if (options.method === "POST") await new Promise((resolve) => { fetch = original; window.release = resolve; });
+				return response;
+			}`)
+		ada.write("late")
+		p.says("#lines", "late")
+		p.waitFor("window.release")
+		defer p.evaluate("release()")
+		p.wantTrue(`![...document.querySelectorAll("#unsent article")].some((e) => e.checkVisibility())`)
+	})
+	agree(ada, other)
+
 	for _, victims := range [][]int{{0}, {1}, {2}, {0, 1, 2}} {
 		ada.burst(10) // the kill interrupts these
 		other.burst(10)
@@ -44,6 +60,9 @@ func TestSystemDurableChat(t *testing.T) {
 		}
 		ada.write(fmt.Sprint("without ", victims))
 		other.write(fmt.Sprint("without ", victims))
+		if len(victims) == 3 {
+			ada.check("unsent lines outlast a change of room", checkRoomChangeWithoutNode)
+		}
 		if victims[0] == 2 {
 			agree(ada, other) // neither page needs that node
 		}
@@ -51,8 +70,16 @@ func TestSystemDurableChat(t *testing.T) {
 		t.Logf("after killing %v, both pages show the same %d lines", victims, len(agree(ada, other)))
 	}
 
+	ada.wantTrue("!" + asksBeforeClosing)
+
 	// A reply is lost after its line was stored.
-	ada.evaluate(`const original = fetch; fetch = async (...args) => { fetch = original; await original(...args); throw new Error("lost") }`)
+	ada.evaluate(`const original = fetch; 
+		fetch = async (url, options) => {
+			if (options.method !== "POST") return original(url, options);
+			fetch = original;
+			await original(url, options);
+			throw new Error("lost");
+		}`)
 	ada.write("once")
 	agree(ada, other)
 
@@ -82,6 +109,40 @@ func TestSystemDurableChat(t *testing.T) {
 	}
 }
 
+// checkRoomChangeWithoutNode needs a page in the room "general", with unsent lines and no node.
+func checkRoomChangeWithoutNode(p *page) {
+	p.wantTrue(asksBeforeClosing)
+	p.run(chromedp.SendKeys("#join input", "elsewhere\r", chromedp.ByQuery))
+	p.says("h1", "elsewhere")
+	p.says("#unsent", "Sending to general")
+	p.checkLayouts("unsent")
+	p.click(`#rooms a[href$=general]`)
+	p.says("h1", "general")
+}
+
+func checkLongLine(p *page) {
+	defer p.evaluate(`document.forms.compose.text.value = ""`)
+	p.run(chromedp.Focus("[data-testid=compose]", chromedp.ByQuery), input.InsertText(strings.Repeat("x", 2500)), chromedp.KeyEvent("\r"))
+	p.says("#error", "2,500 characters")
+	p.wantTrue(`document.forms.compose.text.value.length === 2500 && !document.querySelector("#scroller").innerText.includes("xxx")`)
+}
+
+// TestManualHasTheTestedSubscribe makes the tests of the durable chat cover the code that users copy.
+func TestManualHasTheTestedSubscribe(t *testing.T) {
+	script, err := os.ReadFile(filepath.Join(root, "examples/durablechat/static/api.js"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	manual, err := os.ReadFile(filepath.Join(root, "docs/entities/streams.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, function, found := strings.Cut(string(script), "function subscribe(")
+	if !found || !strings.Contains(string(manual), function) {
+		t.Error("the function subscribe differs between api.js and streams.md")
+	}
+}
+
 // chatter is a page of the durable chat, with the lines that its user has written.
 type chatter struct {
 	*page
@@ -90,30 +151,9 @@ type chatter struct {
 }
 
 func openChatter(t *testing.T, browser context.Context, address, user string) *chatter {
-	ctx, cancel := chromedp.NewContext(browser)
-	t.Cleanup(cancel)
-	if err := chromedp.Run(ctx, emulation.SetFocusEmulationEnabled(true)); err != nil { // keeps both tabs visible
-		t.Fatal(err)
-	}
-	c := &chatter{page: &page{t, ctx}, user: user}
-	c.run(chromedp.EmulateViewport(1000, 560), chromedp.Navigate("http://"+address), chromedp.SetValue("#user", user, chromedp.ByQuery))
+	c := &chatter{page: newTab(t, browser, "http://"+address, 1000, 560), user: user}
+	c.run(chromedp.SetValue("#user", user, chromedp.ByQuery))
 	return c
-}
-
-func (c *chatter) evaluate(script string) {
-	c.t.Helper()
-	c.run(chromedp.Evaluate("{"+script+"}", new(*runtime.RemoteObject)))
-}
-
-func (c *chatter) waitFor(condition string) {
-	c.t.Helper()
-	proctest.Eventually(c.t, backTime, func() error {
-		var ok bool
-		if err := chromedp.Run(c.ctx, chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok { // it fails during navigation
-			return fmt.Errorf("waiting for %s (error: %v)", condition, err)
-		}
-		return nil
-	})
 }
 
 func (c *chatter) waitUntilSent() {
@@ -141,11 +181,6 @@ func (c *chatter) burst(n int) {
 		c.written = append(c.written, c.user+": "+text)
 	}
 	c.evaluate(script)
-}
-
-func (c *chatter) setHidden(hidden bool) {
-	c.evaluate(fmt.Sprintf(`Object.defineProperty(document, "hidden", {value: %v, configurable: true});
-		document.dispatchEvent(new Event("visibilitychange"))`, hidden))
 }
 
 func (c *chatter) enter(room string) {

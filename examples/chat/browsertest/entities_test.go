@@ -88,7 +88,7 @@ func TestSystemEntityPage(t *testing.T) {
 		t.Errorf("without the token, the page shows a stack or a parked send:\n%s", text)
 	}
 	p.run(chromedp.SendKeys("#unlock-token", "wrong\r", chromedp.ByQuery))
-	p.says("#unlock-error", "not accepted")
+	p.says("#unlock-error", wrongToken)
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
 	p.says("#entity", "main.reserveStock")
 	p.click("#entity-name a")

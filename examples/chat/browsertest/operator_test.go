@@ -9,7 +9,10 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-const imageTag = "<img src=x>"
+const (
+	imageTag   = "<img src=x>"
+	wrongToken = "Wrong token. Use this node's PANDO_TOKEN."
+)
 
 // unlockAt enters the token, and goes to a fragment.
 func (p *page) unlockAt(fragment string) {
@@ -33,7 +36,7 @@ func (p *page) checkToken() {
 	p.says("#entity", `"Customer": "ada"`)
 
 	p.run(chromedp.Evaluate(`sessionStorage.setItem(sessionStorage.key(0), "outdated")`, nil), chromedp.Reload())
-	p.says("#unlock-error", "not accepted")
+	p.says("#unlock-error", wrongToken)
 	p.checkLocked()
 
 	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
@@ -91,13 +94,6 @@ func (p *page) checkPreviews(s *store) {
 		p.t.Errorf("two previews have %d bytes", n)
 	}
 	p.checkLayouts("list")
-
-	p.run(chromedp.Evaluate(`{ // like an earlier release, the node refuses an argument that it does not know
-		const plain = fetch;
-		window.fetch = (url, options) => plain(url.replace("states=", "unknown="), options);
-		location.hash = "entities?kind=invoice";
-	}`, nil))
-	p.says("#ids", "2027-000000")
 }
 
 func (p *page) checkRequests(s *store) {
@@ -157,4 +153,37 @@ func (p *page) checkDelete(s *store) {
 	p.saysAfterRefresh("grace")
 	p.confirm("#entity-delete", "invoice/mistake")
 	p.says("#entity", "has no stored state")
+}
+
+func (p *page) checkSnapshot() {
+	p.rewrite("entities", `window.returned ? body : { ...body, missing: [{ node: "10.0.0.9:7000", error: "it is unreachable" }] }`)
+	p.says("main", "10.0.0.9:7000 is not included")
+	p.unlockAt("entities?kind=invoice&id=2027-000001")
+	p.says("#entity", "Customer")
+	p.check("time", func(p *page) { p.says("#entity-page header", "Snapshot from") })
+	p.evaluate(`window.returned = true`)
+	p.omits("main", "10.0.0.9:7000")
+}
+
+func (p *page) checkMistypedKind() {
+	p.unlockAt("entities?kind=invioce&id=2027-000001")
+	p.says("#entity", "unknown kind")
+	p.omits("main", "Delete", "Nothing is stored")
+}
+
+func (p *page) checkListAfterReload() {
+	p.unlockAt("entities?kind=invoice")
+	p.says("#ids", "2027-000019")
+	p.click("#ids [aria-label=Next]")
+	p.says("#ids", "Page 2")
+	p.run(chromedp.Reload())
+	p.says("#ids tr:first-child", "2027-000020")
+}
+
+func (p *page) checkListAfterFailure() {
+	p.rewrite("list", `window.repaired ? body : { error: "the shard has no primary" }`)
+	p.unlockAt("entities?kind=invoice")
+	p.says("#ids", "the shard has no primary")
+	p.evaluate(`window.repaired = true`)
+	p.says("#ids", "2027-000019")
 }

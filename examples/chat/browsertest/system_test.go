@@ -29,7 +29,7 @@ func TestSystemBrowser(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			all := proctest.Ports(t, 6)
 			nodes := startCluster(t, all[:3], all[3:])
-			room := nodes.roomOn(c.dies)
+			room := nodes.roomOn(c.dies, "room")
 			ada := open(t, chromium, nodes.http[0], room, "Ada")
 			grace := open(t, chromium, nodes.http[1], room, "Grace")
 			if got, want := ada.home(), nodes.listen[c.dies]; got != want {
@@ -78,12 +78,9 @@ func talkAndCrash(t *testing.T, nodes *cluster, ada, grace *page) {
 	t.Logf("they talked again %v after the crash", time.Since(killed).Round(100*time.Millisecond))
 }
 
-// TestSystemPhone looks at the page in a narrow window: one part at a time.
-func TestSystemPhone(t *testing.T) {
-	chromium := browser(t)
-	all := proctest.Ports(t, 6)
-	nodes := startCluster(t, all[:3], all[3:])
-	p := open(t, chromium, nodes.http[0], "go", "Ada")
+// checkPhone looks at the page in a narrow window: one part at a time.
+func (p *page) checkPhone() {
+	t := p.t
 	p.run(chromedp.EmulateViewport(390, 844))
 	for tab, want := range map[string]string{"side": "[data-testid=rooms]", "grove": "[data-testid=members]", "chat": "[data-testid=compose]"} {
 		p.run(chromedp.Click(".tabs [data-to="+tab+"]", chromedp.ByQuery), chromedp.WaitVisible(want, chromedp.ByQuery))
@@ -97,6 +94,7 @@ func TestSystemPhone(t *testing.T) {
 		if overflow > 0 {
 			t.Errorf("tab %s: the page is %d pixels too wide", tab, overflow)
 		}
+		p.picture(tab)
 	}
 }
 
@@ -120,12 +118,12 @@ func TestSystemPicture(t *testing.T) {
 	var said []string
 	for _, line := range [][2]string{
 		{"Linus", "Good morning! Which nodes are you on?"},
-		{"Ada", "On 7002, a seed. The crown says that 7001 leads."},
-		{"Grace", "I am on that one. It hosts this room, too."},
-		{"Grace", "What if I kill it?"},
-		{"Linus", "Then the room comes back on another node in a few seconds, with our lines, and we go on. Nobody elects anything, nobody restarts anything."},
-		{"Ada", "And what we type meanwhile is kept, and said once. Shall we try?"},
-		{"Grace", "Ready when you are."},
+		{"Ada", "On 7002. This room is one entity, and any node reaches it by its name."},
+		{"Grace", "What if I stop the node that hosts it?"},
+		{"Linus", "With Ctrl-C, the room moves to another node and takes its state along."},
+		{"Grace", "And with kill -9?"},
+		{"Ada", "It starts again elsewhere within seconds, but empty: it lives in memory. This chat refills it from our sessions."},
+		{"Linus", "A durable entity would keep its state even then. See examples/durablechat."},
 	} {
 		people[line[0]].say(line[1])
 		said = append(said, line[0]+": "+line[1])
