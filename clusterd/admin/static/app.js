@@ -76,7 +76,7 @@ function noteMember(m) {
 
 function drawLost() {
   const others = cluster?.members.filter((m) => m.address !== cluster.node).map((m) => m.address).slice(0, 8) ?? [];
-  const remedy = (others.length > 0 ? `open the admin page of another member: ${others.join(", ")}; ` : "") + "this page reconnects when the node is back";
+  const remedy = (others.length > 0 ? `the other members are ${others.join(", ")}, and each has its own admin page; ` : "") + "this page reconnects when the node is back";
   if (leaving && leaving === serving.uid) {
     show("live", "left", "node has left");
     problems([{ text: "this node has left the cluster, so the page is out of date", remedy }]);

@@ -41,9 +41,10 @@ export class Rates {
     const first = this.at === undefined;
     curves.forEach((c, i) => {
       const value = first ? c.of(told, () => 0) : c.of(told, (f) => sum(told, (n) => gain(n, f)));
-      this.points[i] = [...this.points[i], value].slice(-kept);
+      const unknown = c.needsAll && !countable;
+      if (!unknown) this.points[i] = [...this.points[i], value].slice(-kept);
       if (c.label) this.tiles[i].name.textContent = c.label(told);
-      this.tiles[i].value.textContent = c.needsAll && !countable ? "unknown" : c.show(value);
+      this.tiles[i].value.textContent = unknown ? "unknown" : c.show(value);
       this.tiles[i].value.classList.toggle("bad", Boolean(c.alarm && value > 0));
       this.tiles[i].line.setAttribute("d", curve(this.points[i]));
       this.tiles[i].chart.setAttribute("viewBox", `0 0 ${Math.max(least, this.points[i].length) - 1} 20`);
