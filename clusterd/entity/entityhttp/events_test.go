@@ -88,13 +88,13 @@ func TestBurstThatOverflowsANewHistoryIsAGap(t *testing.T) {
 }
 
 func TestHiddenEventsAdvanceTheCursor(t *testing.T) {
-	for _, lifetime := range []time.Duration{10 * time.Second, time.Minute} { // without and with a heartbeat
+	for _, lifetime := range []time.Duration{2 * time.Second, time.Minute} { // without and with a heartbeat
 		run(t, entityhttp.Config{MaxStreamTime: lifetime}, func(s site) {
 			s.post("one")
 			r := s.open("/boards/b/events").want("one")
 			for range 4 {
 				s.emit(hidden)
-				s.Advance(time.Second)
+				s.Advance(time.Second / 4) // all before the first heartbeat
 			}
 			r.want(position, cleanEnd)
 			s.post("two")

@@ -182,7 +182,8 @@ func (p *page) checkListAfterReload() {
 
 func (p *page) checkListAfterFailure() {
 	p.rewrite("list", `window.repaired ? body : { error: "the shard has no primary" }`)
-	p.unlockAt("entities?kind=invoice")
+	p.unlockAt("entities?kind=invoice&prefix=2027")
+	p.says("#ids", "Look up invoice/2027") // the answer for this prefix has arrived
 	p.says("#ids", "the shard has no primary")
 	p.evaluate(`window.repaired = true`)
 	p.says("#ids", "2027-000019")
