@@ -26,6 +26,7 @@
 //	typed-bolt.zip        like typed-pebble.zip on bbolt
 //	lagging-v1.zip        stores at protocol version 1, of which one lags behind the compacted logs
 //	lagging-v3.zip        the same at version 3, with typed entities
+//	reserved-kinds.zip    a store with durable kinds whose names begin with "typed:"
 //
 // Never edit or delete one of these files to make a test pass: the failure means that users would lose data.
 //

@@ -9,9 +9,18 @@ import (
 // purpose. Each one that users can notice needs an upgrade step in the changelog. An entry consists of whole words
 // of a recorded line. A protobuf field is written as MESSAGE:NUMBER, and its number must be reserved.
 var removed = []string{
-	"clusterd/pandoctl backup", "clusterd/pandoctl migrate", "clusterd/pandoctl -engine", "clusterd/pandoctl restore -engine",
-	"pando.groups.v1.Part", "pando.groups.v1.Got", "pando.groups.v1.Item:4", "pando.groups.v1.Item:5", // snapshots that are not in rows
-	"pando.examples.cql.Row", "pando.examples.cql.Cell", // package wide reads the same bytes
+	"clusterd/pandoctl backup",
+	"clusterd/pandoctl migrate",
+	"clusterd/pandoctl -engine",
+	"clusterd/pandoctl restore -engine",
+	"clusterd/sim/cmd/pandosim -grove",
+
+	// The release reads this only to finalize a new store, which now starts finalized.
+	"pando.durable.v1.Charter:8",
+	// These carried the snapshots of shards that were not in rows.
+	"pando.groups.v1.Part", "pando.groups.v1.Got", "pando.groups.v1.Item:4", "pando.groups.v1.Item:5",
+	// The messages of package wide read the same bytes.
+	"pando.examples.cql.Row", "pando.examples.cql.Cell",
 }
 
 // isRemoved reports whether a recorded line mentions an entry of removed.

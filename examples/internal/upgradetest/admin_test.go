@@ -22,7 +22,7 @@ func (c *cluster) finalize(released build) {
 	c.awaitProtocol(1)
 	runPandoctl(c.t, released, "-admin", c.admin[1], "finalize")
 	proctest.Eventually(c.t, settleTime, func() error {
-		if status, err := pandoctl(released, "-admin", c.admin[1], "status"); err != nil || strings.Contains(status, "converted") {
+		if status, err := pandoctl(released, "-admin", c.admin[1], "status"); err != nil || strings.Contains(status, "replicas to the new storage format") {
 			return fmt.Errorf("got the status %s, %v; want no conversion", status, err)
 		}
 		return nil
