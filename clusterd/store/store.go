@@ -108,8 +108,6 @@ func RangeBack(s Store, from, to []byte, f func(key, value []byte) error) error 
 // disk can take first.
 type Space struct {
 	Used, Free int64
-	// Fragmented is unused space that Free leaves out, because large values may not fit into it.
-	Fragmented int64
 }
 
 // Snapshot is a point-in-time view of a store, from which a backup file is written.
