@@ -91,7 +91,8 @@ func (c *cluster) stallProjections() {
 }
 
 // TestCrashAfterEachBatchOfConversion cuts the power of all nodes once they have written a number of batches
-// together. It raises that number until all of them have completed the conversion before the cut.
+// together. It raises that number until all of them have completed the conversion before the cut. The
+// data must be whole after a restart, and after a restore.
 func TestCrashAfterEachBatchOfConversion(t *testing.T) {
 	proctest.LongOnly(t)
 	step := int64(16)
@@ -116,7 +117,12 @@ func TestCrashAfterEachBatchOfConversion(t *testing.T) {
 				c.stallProjections()
 				c.run(t, c.beginEarly)
 				done = done && log.count("replicas are converted to rows") == nodeCount
+				restored := restoreNodes(t, c.dir, "3", "2", "1")
 				c.restartWithoutFaults(t)
+				if batches%16 == 0 {
+					c.dir = restored
+					c.restartWithoutFaults(t)
+				}
 			})
 		})
 		if batches > 500 {

@@ -86,23 +86,31 @@ func TestLaggingReplicaAwaitsThirdNode(t *testing.T) {
 // TestLaggingReplicaRestored restores the cluster from the directories of one current node and the one that lags.
 func TestLaggingReplicaRestored(t *testing.T) {
 	forEachLagging(t, func(t *testing.T, c *cluster) {
-		restored := t.TempDir()
-		for _, name := range storeNames {
-			dirs := []string{filepath.Join(c.dir, "3", name), filepath.Join(c.dir, "1", name)}
-			if name == "replicated" { // every node has all of it
-				dirs = dirs[1:]
-			}
-			set, err := backup.Open(t.Context(), dirs, nil)
-			must(t, err)
-			must(t, set.Restore(t.Context(), []string{filepath.Join(restored, "1", name)}, backup.Options{}))
-			must(t, set.Close())
-		}
-		c.dir = restored
+		c.dir = restoreNodes(t, c.dir, "3", "1")
 		c.run(t, func() {
 			c.checkData()
 			c.checkMissed()
 		})
 	})
+}
+
+// restoreNodes restores the stores of some nodes below dir into node 1 of a new directory, which it returns.
+func restoreNodes(t *testing.T, dir string, nodes ...string) string {
+	restored := t.TempDir()
+	for _, name := range storeNames {
+		var dirs []string
+		for _, node := range nodes {
+			dirs = append(dirs, filepath.Join(dir, node, name))
+		}
+		if name == "replicated" { // every current node has all of it
+			dirs = dirs[len(dirs)-1:]
+		}
+		set, err := backup.Open(t.Context(), dirs, nil)
+		must(t, err)
+		must(t, set.Restore(t.Context(), []string{filepath.Join(restored, "1", name)}, backup.Options{}))
+		must(t, set.Close())
+	}
+	return restored
 }
 
 // checkMissed reads the notes that were written while node 3 was down.

@@ -41,7 +41,7 @@ func (t *Timer) Before(o *Timer) bool {
 
 // SuccessorSuffix marks the name of a timer that Started has set while one of that name was due. Both
 // are stored, so a crash loses neither. The commit that removes the due timer gives its name to the
-// successor. A successor is otherwise an ordinary timer, which earlier releases read and fire.
+// successor. A successor is otherwise an ordinary timer.
 const SuccessorSuffix = "\x00next"
 
 func IsSuccessor(name string) bool { return strings.HasSuffix(name, SuccessorSuffix) }
