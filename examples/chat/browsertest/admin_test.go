@@ -159,7 +159,7 @@ func TestSystemAdminPage(t *testing.T) {
 	p.lateDryRun()
 	p.command("#whole button")
 	p.run(chromedp.KeyEvent("\r"))
-	p.says("[data-testid=effect]", "can no longer roll back")
+	p.says("[data-testid=effect]", "already finalized")
 	p.confirmByKeyboard()
 	p.says("[data-testid=problems]", "No problems found")
 	p.rest("three-nodes")

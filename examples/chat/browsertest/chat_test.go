@@ -92,6 +92,7 @@ func (p *page) goTo(room string) {
 // checkContrast checks each visible text against the nearest background, in both color schemes.
 func (p *page) checkContrast() {
 	p.says("[data-seq]", "hello")
+	p.says("[data-room=go] small", ":") // the lobby has named the room's node
 	for _, name := range []string{"dark", "light"} {
 		p.run(scheme(name))
 		p.waitFor(`document.getAnimations().length === 0`)

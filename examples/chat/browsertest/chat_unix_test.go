@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/chromedp/chromedp"
+
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -31,6 +33,10 @@ func TestSystemChatOutlivesItsNode(t *testing.T) {
 			last := len(nodes.listen) - 1
 			gone, room := nodes.listen[last], nodes.roomOn(last, c.name)
 			ada := open(t, chromium, nodes.http[last], room, "Ada")
+			for tries := 0; ada.node() != nodes.http[last] && tries < 5; tries++ { // on a busy machine, the page may have moved on
+				ada.run(chromedp.Reload())
+				ada.waitForRoom()
+			}
 			ada.says("#members", "you are here")
 			for _, text := range []string{"one", "two", "three"} {
 				ada.say(text)

@@ -160,7 +160,7 @@ func (p *page) checkSnapshot() {
 	p.says("main", "10.0.0.9:7000 is not included")
 	p.unlockAt("entities?kind=invoice&id=2027-000001")
 	p.says("#entity", "Customer")
-	p.check("time", func(p *page) { p.says("#entity-page header", "Snapshot from") })
+	p.says("#entity-page header", "Snapshot from")
 	p.evaluate(`window.returned = true`)
 	p.omits("main", "10.0.0.9:7000")
 }
