@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // TestSystemUpgradeKV finalizes a released key-value server under load, and then rolls it forward and back.
@@ -24,6 +26,7 @@ func TestSystemUpgradeKV(t *testing.T) {
 // TestSystemUpgradeKVAtOnce kills all nodes of a cluster that was never finalized, and starts them with the
 // present version. It then returns to the release in the same way.
 func TestSystemUpgradeKVAtOnce(t *testing.T) {
+	proctest.FullOnly(t)
 	from, to := startParallel(t)
 	c := newKV(t, "quorum")
 	c.form(from)
