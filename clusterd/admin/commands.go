@@ -181,6 +181,8 @@ func (h *Handler) finalize(r *http.Request) (string, effect, error) {
 		}
 	}
 	switch {
+	case len(s.Members) == 0:
+		return "", nil, refuse(http.StatusConflict, "this node is not a member of a cluster; send the command to a member's admin address")
 	case len(old) > 0:
 		return "", nil, refuse(http.StatusConflict, "these members run the previous release: %s", abbreviate(old))
 	case s.Finalized >= newest:

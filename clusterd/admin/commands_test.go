@@ -279,3 +279,17 @@ func TestEventStreamsDoNotBlockBackup(t *testing.T) {
 		}
 	})
 }
+
+// The operator of a node that an old cluster has refused is likely to send the command to that node.
+func TestFinalizeNeedsAMember(t *testing.T) {
+	outsider := func(int) clusterd.Config { return clusterd.Config{Seeds: []string{"absent:1"}} }
+	clustertest.Run(t, 0, outsider, func(k *clustertest.Kit) {
+		h, err := New(k.Node(k.Begin()), Config{Token: token})
+		if err != nil {
+			k.T.Fatal(err)
+		}
+		if status, text := ask(k.T, h, token, "POST", "/finalize", nil); status != http.StatusConflict || !strings.Contains(text, "is not a member") {
+			k.T.Errorf("got %d %s, want a refusal", status, text)
+		}
+	})
+}

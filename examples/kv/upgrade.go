@@ -13,8 +13,12 @@ import (
 // refuses a mixed cluster, because an operator takes success to mean that the upgrade has ended.
 func upgradeFinalizer(node *clusterd.Node) func(context.Context) error {
 	return func(ctx context.Context) error {
+		members := node.View().Members
+		if len(members) == 0 {
+			return clusterd.ErrNotMember
+		}
 		var old []string
-		for _, m := range node.View().Members {
+		for _, m := range members {
 			if m.Info.Speaks() < member.Protocol {
 				old = append(old, m.Address)
 			}

@@ -76,7 +76,7 @@ function noteMember(m) {
 
 function drawLost() {
   const others = cluster?.members.filter((m) => m.address !== cluster.node).map((m) => m.address).slice(0, 8) ?? [];
-  const remedy = (others.length > 0 ? `the other members are ${others.join(", ")}, and each has its own admin page; ` : "") + "this page reconnects when the node is back";
+  const remedy = (others.length > 0 ? `use the admin page of another member (${others.join(", ")}); ` : "") + "this page reconnects when the node is back";
   if (leaving && leaving === serving.uid) {
     show("live", "left", "node has left");
     problems([{ text: "this node has left the cluster, so the page is out of date", remedy }]);
@@ -108,6 +108,7 @@ function draw(all) {
   drawRemoved(cluster.removed ?? []);
   $("summary").textContent = cluster.id === "" ? "not in a cluster yet" : count(cluster.members.length, "member");
   const [text, kind] = cluster.id === "" ? ["not joined", "busy"] : cluster.no_quorum ? ["no quorum", "bad"] :
+    cluster.members.some((m) => !m.reachable) ? ["member unreachable", "bad"] :
     cluster.converged ? ["converged", "good"] : ["converging", "busy"];
   $("converged").textContent = text;
   $("converged").className = "chip " + kind;

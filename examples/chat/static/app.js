@@ -195,7 +195,7 @@ function connected(node) {
   if (via && loss && node !== via) {
     talk.note(`Node ${via} ${loss}. You are now on node ${node}.`);
     diagram.log(via, loss);
-    diagram.log(node, "now serves this page");
+    diagram.log(node, "is now your node");
   }
   [via, loss] = [node, ""];
 }
