@@ -45,11 +45,11 @@ func lifecycleCases() []conformanceCase {
 			for range 9 {
 				s.root.Send(pid, "fail")
 			}
-			time.Sleep(100 * time.Millisecond)
+			time.Sleep(35 * time.Millisecond)
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			n := strings.Count(strings.Join(s.lines, " "), "started")
-			s.check(n >= 2 && n <= 5, "%d starts within 100 ms, want a few", n)
+			s.check(n >= 2 && n <= 5, "%d starts within 35 ms, want a few", n)
 		}},
 		{name: "a failed stop is a stop", stock: "a panic in Stopped leaves watchers waiting", play: func(s *stage) {
 			pid := s.spawn(func(c pa.Context) {

@@ -40,6 +40,9 @@ func (c *core) InvokeUserMessage(msg any) {
 	if c.env == nil || len(c.env.Header) == 0 || !c.handleTraced() {
 		c.handleUserMessage()
 	}
+	if c.sup != nil {
+		c.sup.served = !c.failed
+	}
 	c.isUserMsg = false
 	c.clearCurrent()
 }
@@ -197,6 +200,7 @@ func (c *core) EscalateFailure(reason, msg any) {
 	if !c.isUserMsg && from.isEmpty() { // else the current message is an ask from the stash
 		bare, from = unwrapEnvelope(msg)
 	}
+	fromMailbox := c.isUserMsg
 	c.isUserMsg = false
 	typed := c.h.actor() == nil
 	if typed || from.replier != nil || isAsker(from.pid()) { // an untyped actor that asked would not expect a failure
@@ -212,7 +216,7 @@ func (c *core) EscalateFailure(reason, msg any) {
 			c.logError("supervision panicked", newPanicError(r))
 		}
 	}()
-	c.fail(err, reason, bare)
+	c.failAt(fromMailbox, err, reason, bare)
 }
 
 func (c *core) asError(reason any) error {

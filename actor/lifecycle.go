@@ -129,8 +129,11 @@ func (c *core) tryFinish() {
 
 func (c *core) restart() {
 	c.phase, c.started, c.failed, c.justRestarted = running, false, false, true
-	c.endBehavior()         // middleware may have kept Restarting from the actor
-	c.stash.unstash()       // the new behavior gets the stash first
+	c.endBehavior()   // middleware may have kept Restarting from the actor
+	c.stash.unstash() // the new behavior gets the stash first
+	if c.sup != nil {
+		c.sup.served = false
+	}
 	c.sup.recordStart(true) // a constructor that fails has not run, however long ago the last start was
 	if err := c.h.incarnate(); err != nil {
 		c.fail(err, err, nil)

@@ -99,6 +99,8 @@ type supervision struct {
 	starting     bool        // the actor has not finished starting
 	timer        *time.Timer // of a restart to come
 	stopped      bool        // the actor has stopped
+
+	served bool // the behavior has handled a message from the mailbox; owned by the actor
 }
 
 // recordFailure counts a failure and returns f with Failures and history filled in.
@@ -113,6 +115,9 @@ func (v *supervision) recordFailure(f Fault) Fault {
 		f.Failures = v.last.Failures + 1
 	} else {
 		f.Failures = 1
+	}
+	if f.sinceBadMessage == 0 && v.last.sinceBadMessage > 0 {
+		f.sinceBadMessage = v.last.sinceBadMessage + 1
 	}
 	f.history = append(v.last.history, runInterval{v.runningSince, now})
 	if n := len(f.history) - maxHistory; n > 0 {
@@ -168,7 +173,10 @@ func (v *supervision) stop() {
 
 // fail hands a failure to the supervising side. reason is what a protoactor
 // strategy gets of an untyped actor, nil for a *fault; msg is what the actor failed at.
-func (c *core) fail(err error, reason, msg any) {
+func (c *core) fail(err error, reason, msg any) { c.failAt(c.isUserMsg, err, reason, msg) }
+
+// failAt is fail for a caller that knows whether the failure has used up a message from the mailbox.
+func (c *core) failAt(fromMailbox bool, err error, reason, msg any) {
 	if c.phase != running {
 		c.logError(stopFailed, err)
 		return
@@ -177,6 +185,9 @@ func (c *core) fail(err error, reason, msg any) {
 		c.sup = &supervision{}
 	}
 	f := Fault{Ref: c.sys.format(c.self()), Message: msg, Err: err}
+	if fromMailbox && (c.sup.served || c.queue().UserMessageCount() > 0) {
+		f.sinceBadMessage = 1
+	}
 	if p, ok := err.(*panicError); ok {
 		f.Stack = string(p.stack)
 	}

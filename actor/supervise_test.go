@@ -129,8 +129,8 @@ func TestDefaultSupervisorRestartsIndefinitely(t *testing.T) {
 		if _, err := actor.Ask[int](t.Context(), ref.With(0)); err != nil {
 			t.Error(err)
 		}
-		if took := time.Since(begun); took < 700*time.Second || took > 1200*time.Second {
-			t.Errorf("100 restarts took %v, want about 900 s", took)
+		if took := time.Since(begun); took < 800*time.Millisecond || took > 1200*time.Millisecond {
+			t.Errorf("100 restarts took %v, want about 1 s", took)
 		}
 	})
 }

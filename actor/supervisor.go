@@ -31,6 +31,10 @@ type Fault struct {
 	Failures int
 
 	history []runInterval // the last failures, this one included, oldest first
+	// sinceBadMessage counts the failures from the last bad message on, and is 0 if there was none. A bad
+	// message is one from the mailbox that fails while the actor is serving others, which a longer delay
+	// would only stall.
+	sinceBadMessage int
 }
 
 // runInterval is the time from a restart or a resumption to the failure that followed. The
@@ -99,6 +103,10 @@ func StopIt() Decision { return Decision{action: actionStop} }
 func Escalate() Decision { return Decision{action: actionEscalate} }
 
 // Backoff is a [Supervisor] that restarts an actor after a delay that doubles with each failure.
+//
+// A failure at a message from the mailbox gets the shortest delay if the behavior has handled the
+// previous message, or if more are waiting. Bad messages therefore do not hold up the good ones. They
+// still count toward Limit.
 type Backoff struct {
 	// Min is the first delay. The default is 10 ms.
 	Min time.Duration
@@ -129,6 +137,9 @@ func (b Backoff) Decide(f Fault) Decision {
 	counted := streak
 	if b.Within > 0 {
 		counted = f.Within(b.Within)
+	}
+	if f.sinceBadMessage > 0 {
+		streak = min(streak, f.sinceBadMessage)
 	}
 	switch {
 	case b.Limit <= 0 || counted <= b.Limit:
