@@ -19,8 +19,7 @@ import (
 //
 // An actor that fails to start is stopped at its next failed start if nothing is queued, and
 // otherwise once ctx is done. The same applies to an actor that fails after a restart before it
-// reads its mailbox. A priority mailbox ranks the stop request, a *pa.PoisonPill, like any message.
-// Messages that it overtakes become dead letters.
+// reads its mailbox.
 //
 // A parent cannot supervise its children while it is blocked in Stop. If its child fails and the
 // decision is the parent's (Escalate, ForAll, [WithStrategy], an untyped parent), Stop waits until

@@ -23,6 +23,9 @@ type item struct {
 func (o *heap) len() int { return len(o.items) }
 
 func (o *heap) before(a, b item) (first bool) {
+	if x, y := ranksLast(a.msg), ranksLast(b.msg); x || y {
+		return y && (!x || a.seq < b.seq)
+	}
 	returned := false
 	defer func() {
 		if returned {

@@ -39,12 +39,11 @@ func Bounded(n int, p Policy) Producer {
 // StablePriority makes mailboxes that deliver the lowest level first, in FIFO order within a level.
 // level maps a message, without its envelope, to a level from 0 (most urgent) to levelCount-1;
 // other results are clamped. It runs on the actor's goroutine, at most once per message, and a
-// panic in it fails the actor. If it panics on an [Exempt] message, such as a stop request, timer
-// message or reply, that message gets the last level.
+// panic in it fails the actor. If it panics on an [Exempt] message, such as a timer's message or a
+// reply, that message gets the last level. With more than 1024 levels it is called at each
+// comparison, as in [StablePriorityFunc].
 //
-// protoactor's PoisonPill, the stop request, overtakes messages of later levels, so level should
-// give unknown messages the last level. With more than 1024 levels it is called at each comparison,
-// as in [StablePriorityFunc].
+// The stop request, protoactor's PoisonPill, ranks last without a call of level.
 func StablePriority(levelCount int, level func(msg any) int) Producer {
 	if levelCount > maxLevels {
 		of := func(msg any) int { return min(max(0, level(msg)), levelCount-1) }

@@ -16,10 +16,13 @@ func (o *levelQueues) push(msg any) {
 	o.n++
 }
 
-// level calls the user's function. An exempt message, such as PoisonPill, may have a type that the function
+// level calls the user's function. An exempt message, such as a reply, may have a type that the function
 // does not expect. If it panics on one, that message gets the last level.
 func (o *levelQueues) level(msg any) (l int) {
 	last := len(o.queues) - 1
+	if ranksLast(msg) {
+		return last
+	}
 	if isExempt(msg) {
 		defer func() {
 			if recover() != nil {

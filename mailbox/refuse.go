@@ -36,3 +36,9 @@ func isExempt(msg any) bool {
 	}
 	return false
 }
+
+// ranksLast reports whether msg must follow all queued messages, whatever their priority.
+func ranksLast(msg any) bool {
+	_, ok := pa.UnwrapEnvelopeMessage(msg).(*pa.PoisonPill)
+	return ok
+}
