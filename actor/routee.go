@@ -18,6 +18,7 @@ type routee struct {
 	hash uint64         // its place in a consistent hash
 	box  messageCounter // nil if it cannot be seen
 	slot int            // in a pool
+	used bool           // it was given a message
 }
 
 // messageCounter is what a router needs of a mailbox.
@@ -86,10 +87,10 @@ func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
 	c.Watch(ref)
 }
 
-// replaceRoutee refills a slot: at once the first time, with back-off if its routees keep stopping.
-func (p *pool[M]) replaceRoutee(c *Context[any], r *router[M], i int) {
-	s := &p.slots[i]
-	if time.Since(s.startedAt) >= failureResetAfter {
+// replaceRoutee refills a slot at once, unless its routees keep stopping without a message.
+func (p *pool[M]) replaceRoutee(c *Context[any], r *router[M], old *routee) {
+	i, s := old.slot, &p.slots[old.slot]
+	if old.used || time.Since(s.startedAt) >= failureResetAfter {
 		s.earlyStops = 0
 	}
 	if s.earlyStops == 0 {

@@ -15,8 +15,9 @@ import (
 const maxPool = 1 << 24
 
 // Pool starts a router with size routees as its children. opts apply to the routees. A routee that
-// stops is replaced immediately, or with backoff if it stops repeatedly. A routee that fails is
-// left to its supervisor; if that escalates, the whole pool restarts.
+// stops is replaced immediately, or with backoff if routees keep stopping before their first
+// message. A routee that fails is left to its supervisor; if that escalates, the whole pool
+// restarts.
 //
 // Use the returned ref as you would a routee's: asks are forwarded, and the routee replies to the
 // caller. Messages from one sender to the same routee keep their order. A router never waits for
@@ -197,7 +198,7 @@ func (r *router[M]) Terminated(c *Context[any], who Gone) error {
 		return nil
 	}
 	if to := r.remove(who.Ref); to != nil && r.pool != nil {
-		r.pool.replaceRoutee(c, r, to.slot)
+		r.pool.replaceRoutee(c, r, to)
 		r.stopIfDrained(c)
 	}
 	return nil
@@ -226,8 +227,12 @@ func (r *router[M]) route(c *Context[any], m M) {
 	}
 	i := r.strategy.pick(m, r.routees)
 	if i != toAll {
+		r.routees[i].used = true
 		c.Forward(r.routees[i].ref)
 		return
+	}
+	for _, to := range r.routees {
+		to.used = true
 	}
 	replyTo := c.cell.core.replyTo
 	if s, ok := r.strategy.(interface{ gathers() time.Duration }); ok && !replyTo.isEmpty() {
