@@ -14,14 +14,14 @@ import (
 // router.
 type routee struct {
 	ref  Ref[any]
-	text string         // of the ref
-	hash uint64         // its place in a consistent hash
-	box  messageCounter // nil if it cannot be seen
-	slot int            // in a pool
-	used bool           // it was given a message
+	text string     // of the ref
+	hash uint64     // its place in a consistent hash
+	load func() int // of its mailbox; nil if that cannot be seen
+	slot int        // in a pool
+	used bool       // it was given a message
 }
 
-// messageCounter is what a router needs of a mailbox.
+// messageCounter is a mailbox of any kind.
 type messageCounter interface{ UserMessageCount() int }
 
 // refAs claims that an actor accepts another type.
@@ -30,17 +30,29 @@ func refAs[B, A any](r Ref[A]) Ref[B] { return Ref[B]{RefData: r.RefData} }
 func newRoutee(ref Ref[any], place string) *routee {
 	r := &routee{ref: ref, text: ref.String(), hash: xxhash.Sum64String(place)}
 	if c := ref.RefData.sys.coreOf(ref.PID()); c != nil {
-		r.ref.RefData.cell, r.box = c, c.queue()
+		r.ref.RefData.cell, r.load = c, c.loadFunc()
 	}
 	return r
 }
 
-// mailboxLen is the number of messages in the routee's mailbox.
+// loadFunc returns a function that counts the actor's messages, including the current one if the mailbox
+// knows of it.
+func (c *core) loadFunc() func() int {
+	if c.hasDefaultMailbox() {
+		return c.box.Load
+	}
+	if b, ok := c.custom.Mailbox.(interface{ Load() int }); ok {
+		return b.Load
+	}
+	return c.custom.UserMessageCount
+}
+
+// mailboxLen is the number of messages that the routee has yet to finish.
 func (r *routee) mailboxLen() int {
-	if r.box == nil {
+	if r.load == nil {
 		return math.MaxInt
 	}
-	return r.box.UserMessageCount()
+	return r.load()
 }
 
 // pool is what a router needs to replace routees.

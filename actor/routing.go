@@ -59,7 +59,7 @@ type broadcast[M any] struct{ noValidation }
 
 func (broadcast[M]) pick(M, []*routee) int { return toAll }
 
-// SmallestMailbox picks the routee with the fewest queued messages, not counting the current one.
+// SmallestMailbox picks the routee with the fewest messages, counting the one that it is handling.
 // Tied routees take turns. A mailbox of unknown length, such as a remote actor's, counts as the
 // fullest.
 func SmallestMailbox[M any]() Strategy[M] { return &smallestMailbox[M]{} }
