@@ -32,6 +32,9 @@ func (c *Context[M]) Log() *slog.Logger {
 
 // Context returns a context that is canceled when the actor stops or restarts. Both happen between
 // messages, so a handler must not wait for the cancellation. Use [Go] for long-running work.
+//
+// If the actor's parent restarts, or stops after a failure, the context is canceled even during a
+// handler. Pass it to calls that wait for the parent, such as [Ref.Send].
 func (c *Context[M]) Context() context.Context { return c.cell.core.lifetime() }
 
 // Proto returns the actor's protoactor context, for features without a typed API.

@@ -293,8 +293,8 @@ func (c *core) postFunc(f func()) { c.postUser(&signal{gen: c.gen, run: f}) }
 // canReceive reports whether the behavior may be called.
 func (c *core) canReceive() bool { return c.phase == running && !c.stopRequested && !c.failed }
 
-// lifetime returns a context that is done when the behavior ends or the parent given by
-// WithContext is done.
+// lifetime returns a context that is done when the behavior ends, the actor's parent interrupts it,
+// or the context given by WithContext is done.
 func (c *core) lifetime() context.Context {
 	x := c.extra()
 	if x.lifetime != nil && x.lifetime.Err() != nil { // the parent's: see WithContext
@@ -305,7 +305,8 @@ func (c *core) lifetime() context.Context {
 		if c.config.parentContext != nil {
 			parent = c.config.parentContext()
 		}
-		x.lifetime, x.cancel = context.WithCancel(parent)
+		ctx, cancel := context.WithCancel(parent)
+		x.lifetime, x.cancel = ctx, c.cancelOnInterrupt(cancel)
 	}
 	return x.lifetime
 }

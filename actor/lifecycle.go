@@ -109,12 +109,18 @@ func (c *core) stopChildren() {
 	for _, child := range slices.Backward(c.x.children.Values()) {
 		c.sys.sendSystem(child, stopMessage)
 	}
+	if (c.failed || c.phase == restarting) && !c.x.children.Empty() { // the mailbox is suspended
+		c.childScope().cancel()
+	}
 }
 
 // tryFinish completes the restart or stop once the last child has terminated.
 func (c *core) tryFinish() {
-	if c.x != nil && !c.x.children.Empty() {
-		return
+	if c.x != nil {
+		if !c.x.children.Empty() {
+			return
+		}
+		c.sys.childScopes.Delete(c)
 	}
 	switch c.phase {
 	case restarting:

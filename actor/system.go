@@ -50,6 +50,7 @@ type System struct {
 	deadLetterLog deadLetterLog
 	backlogged    sync.Map  // the set of *core whose mailboxes are being sampled
 	dropping      sync.Map  // the set of *core whose full mailboxes were logged recently
+	childScopes   sync.Map  // *childScope by the parent's *core, until its children have stopped
 	ownEvents     sync.Map  // *pa.DeadLetterEvent that this system publishes at the moment
 	tasks         waitGroup // goroutines
 
