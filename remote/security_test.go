@@ -411,7 +411,7 @@ func TestCertificatesAreReplaced(t *testing.T) {
 
 		old.files(dirs["a"], []*authority{next}, "a")
 		connects("nor one of an authority that nobody trusts any more")
-		if !log.has("ERROR", "not signed by any CA in") {
+		if !log.has("ERROR", "with the CAs of", "signed by unknown authority") {
 			t.Errorf("the operator reads %s", &log)
 		}
 

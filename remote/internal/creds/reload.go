@@ -28,7 +28,7 @@ type reloader[T any] struct {
 
 	mu        sync.Mutex
 	value     T
-	content   [][]byte // the contents that were last parsed, successfully or not
+	content   [][]byte // the contents of value, or nil after an error
 	checkedAt time.Time
 	lastErr   string // the error that was logged last; "" = the files are good
 }
@@ -69,10 +69,11 @@ func (r *reloader[T]) load() (changed bool, _ error) {
 	if slices.EqualFunc(content, r.content, bytes.Equal) {
 		return false, nil
 	}
-	r.content = content
 	value, err := r.parse(content)
-	if err == nil {
-		r.value = value
+	if err == nil { // refused files are tried again, because a certificate may become valid
+		r.value, r.content = value, content
+	} else {
+		r.content = nil
 	}
 	return err == nil, err
 }

@@ -1,7 +1,6 @@
 package creds
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/tls"
 	"crypto/x509"
@@ -146,39 +145,25 @@ func (f Files) load(self string, content [][]byte) (*Pair, error) {
 	return pair, nil
 }
 
-// trustsOwnCertificate reports whether this node's certificate is signed by a CA that it trusts. It ignores
-// expiry.
-func (p *Pair) trustsOwnCertificate() bool {
+// verifyOwn checks this node's certificate as a peer with the same CAs would check it now.
+func (p *Pair) verifyOwn(self string) error {
 	cert, between := p.Server.Certificates[0], x509.NewCertPool()
 	for _, der := range cert.Certificate[1:] {
 		if c, err := x509.ParseCertificate(der); err == nil {
 			between.AddCert(c)
 		}
 	}
-	_, err := cert.Leaf.Verify(x509.VerifyOptions{Roots: p.Server.ClientCAs, Intermediates: between})
-	return !errors.As(err, new(x509.UnknownAuthorityError))
-}
-
-// checkReplacement rejects a new certificate that other nodes would never accept, although they accept the
-// former one.
-func (f Files) checkReplacement(former, next *x509.Certificate, self string) error {
-	loses := func(u x509.ExtKeyUsage) bool { return allowsUsage(former, u) && !allowsUsage(next, u) }
-	switch now := time.Now(); {
-	case now.After(former.NotAfter):
-	case now.After(next.NotAfter):
-		return fmt.Errorf("certificate %s: expired at %s", f.Cert, next.NotAfter.Format(time.RFC3339))
-	case loses(x509.ExtKeyUsageClientAuth):
-		return fmt.Errorf("certificate %s: its extended key usage lacks clientAuth", f.Cert)
-	case loses(x509.ExtKeyUsageServerAuth) && !actor.IsTunnelAddress(self):
-		return fmt.Errorf("certificate %s: its extended key usage lacks serverAuth", f.Cert)
+	verify := func(usage x509.ExtKeyUsage, name string) error {
+		_, err := cert.Leaf.Verify(x509.VerifyOptions{Roots: p.Server.ClientCAs, Intermediates: between, KeyUsages: []x509.ExtKeyUsage{usage}})
+		if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.IncompatibleUsage {
+			return fmt.Errorf("%w: it needs %s", err, name)
+		}
+		return CertificateFault(err)
 	}
-	return nil
-}
-
-// allowsUsage reports whether a certificate names a usage, or is not restricted to any.
-func allowsUsage(c *x509.Certificate, u x509.ExtKeyUsage) bool {
-	return len(c.ExtKeyUsage)+len(c.UnknownExtKeyUsage) == 0 ||
-		slices.Contains(c.ExtKeyUsage, u) || slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny)
+	if err := verify(x509.ExtKeyUsageClientAuth, "clientAuth"); err != nil || actor.IsTunnelAddress(self) {
+		return err
+	}
+	return verify(x509.ExtKeyUsageServerAuth, "serverAuth")
 }
 
 // TLSSource returns a function that supplies the current TLS configurations, or nil without TLS.
@@ -199,22 +184,16 @@ func (c *Config) TLSSource(self string) (func() *Pair, error) {
 	if f.Cert == "" || f.Key == "" || f.CA == "" {
 		return nil, fmt.Errorf("TLSFiles: Cert, Key and CA are all required, got %+v", f)
 	}
-	var former *x509.Certificate
-	var accepted []byte // the latest CA file that accepted the node's own certificate
+	var former *Pair
 	files, err := newReloader("TLS files", []string{f.Cert, f.Key, f.CA}, c.Logger, func(content [][]byte) (*Pair, error) {
 		pair, err := f.load(self, content)
-		if err == nil && former != nil {
-			err = f.checkReplacement(former, pair.Leaf(), self)
-		}
-		switch {
-		case err != nil:
+		if err != nil {
 			return nil, err
-		case pair.trustsOwnCertificate():
-			accepted = content[2]
-		case bytes.Equal(accepted, content[2]):
-			return nil, fmt.Errorf("certificate %s: not signed by any CA in %s, unlike the previous certificate", f.Cert, f.CA)
 		}
-		former = pair.Leaf()
+		if err := pair.verifyOwn(self); err != nil && former != nil && former.verifyOwn(self) == nil {
+			return nil, fmt.Errorf("certificate %s with the CAs of %s: %w", f.Cert, f.CA, err)
+		}
+		former = pair
 		return pair, nil
 	})
 	if err != nil {
