@@ -189,7 +189,21 @@ func AskThen[R, M any](c *Context[M], e Envelope, d time.Duration, then func(R, 
 // it for work that the actor has deferred. The deadline and cancellation of ctx have no effect.
 func AskThenIn[R, M any](ctx context.Context, c *Context[M], e Envelope, d time.Duration, then func(R, error) M) {
 	s := e.startSpan(ctx)
-	askThen(c, e, d, s.header, func(r R, err error) M { endAsk(s, r, err); return then(r, err) })
+	if s.span == nil {
+		askThen(c, e, d, nil, then)
+		return
+	}
+	x := c.cell.core.extra()
+	if x.askSpans == nil {
+		x.askSpans = map[*sendSpan]struct{}{}
+	}
+	open := new(s)
+	x.askSpans[open] = struct{}{}
+	askThen(c, e, d, s.header, func(r R, err error) M {
+		delete(x.askSpans, open)
+		endAsk(*open, r, err)
+		return then(r, err)
+	})
 }
 
 func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[string]string, then func(R, error) M) {
@@ -271,5 +285,8 @@ func (c *core) cancelAsks() {
 	for corr := range c.x.asks {
 		c.sys.asks.remove(corr)
 	}
-	c.x.asks = nil
+	for s := range c.x.askSpans { // order: spans are independent
+		s.end(errCancelled)
+	}
+	c.x.asks, c.x.askSpans = nil, nil
 }

@@ -96,6 +96,7 @@ type extra struct {
 	escalated      []*pa.PID             // children whose failure became this actor's
 	broadcasts     map[any]func()        // by system message, until failureBatchEnd: see broadcastOnce
 	asks           map[uint64]struct{}
+	askSpans       map[*sendSpan]struct{} // of the calls of AskThen whose callbacks have not run
 	pending        pendingWork
 	timers         *timers
 	idle           idleTracker

@@ -78,16 +78,21 @@ func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ct
 //
 // It is for Pando's own packages.
 func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
+	name, actor = validUTF8(name), validUTF8(actor)
 	operation, target, _ := strings.Cut(name, " ")
 	method := fmt.Sprintf("%T", msg)
 	if r, ok := msg.(wrappedRequest); ok {
 		target, method = r.TraceTarget(target)
+		target, method = validUTF8(target), validUTF8(method)
 		name = operation + " " + target + "." + method
 	}
 	attrs := append(standardAttributes(kind, operation, target, method),
 		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", method))
 	return s.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(attrs...))
 }
+
+// validUTF8 is for the names and IDs in a span. One invalid string makes OTLP exporters drop a whole batch.
+func validUTF8(s string) string { return strings.ToValidUTF8(s, "\uFFFD") }
 
 // standardAttributes returns the attributes that the semantic conventions define for a span.
 func standardAttributes(kind trace.SpanKind, operation, target, method string) (attrs []attribute.KeyValue) {

@@ -3,6 +3,7 @@ package topics
 import (
 	"context"
 	"maps"
+	"strings"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/attribute"
@@ -22,7 +23,7 @@ func StartSpan[M any](ctx context.Context, sys *actor.System, topic string, m M)
 		return nil, func(error) {}
 	}
 	ctx, span := sys.Trace(ctx, "publish", trace.SpanKindProducer, topic, m)
-	span.SetAttributes(attribute.String("messaging.destination.name", topic))
+	span.SetAttributes(attribute.String("messaging.destination.name", strings.ToValidUTF8(topic, "\uFFFD")))
 	return actor.TraceHeader(ctx, nil), func(err error) {
 		actor.TraceError(span, err)
 		span.End()
