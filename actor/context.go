@@ -136,8 +136,8 @@ func (c *Context[M]) Become(b Behavior[M]) {
 // After delivers m to the actor after d, without a sender.
 func (c *Context[M]) After(d time.Duration, m M) Timer { return c.cell.schedule(d, 0, m) }
 
-// Every delivers m to the actor at intervals of d, starting after d. A tick is skipped if the
-// previous one is still queued. Every panics if d is not positive.
+// Every delivers m to the actor at intervals of d, starting after d. A late tick does not delay the
+// next. A tick is skipped if the previous one is still queued. Every panics if d is not positive.
 func (c *Context[M]) Every(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Every(%v): the interval must be positive", d))

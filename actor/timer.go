@@ -23,7 +23,8 @@ type timer struct {
 	mu      sync.Mutex
 	post    func() // queues the message; nil once stopped, so that a Timer does not keep the message
 	clock   *time.Timer
-	queued  bool // the message waits in the mailbox
+	first   time.Time // when the first tick is due
+	queued  bool      // the message waits in the mailbox
 	stopped bool
 }
 
@@ -73,6 +74,7 @@ func (c *core) newTimer(every time.Duration) *timer {
 func (t *timer) start(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.first = time.Now().Add(d)
 	t.clock = time.AfterFunc(d, t.fire)
 }
 
@@ -83,7 +85,7 @@ func (t *timer) fire() {
 	post, due := t.post, !t.stopped && !t.queued
 	t.queued = t.queued || due
 	if t.interval > 0 && !t.stopped {
-		t.clock.Reset(t.interval)
+		t.clock.Reset(t.interval - time.Since(t.first)%t.interval)
 	}
 	t.mu.Unlock()
 	if due {
