@@ -76,8 +76,8 @@ func TestSpansHaveKindsAndErrorTypes(t *testing.T) {
 			for _, s := range spans.GetSpans() {
 				attrs := attribute.NewSet(s.Attributes...)
 				class, _ := attrs.Value("error.type")
-				if got = append(got, s.SpanKind.String()+" "+class.AsString()); !attrs.HasValue("rpc.system") {
-					t.Errorf("%s: span %q has no rpc.system", m, s.Name)
+				if got = append(got, s.SpanKind.String()+" "+class.AsString()); !attrs.HasValue("rpc.system.name") {
+					t.Errorf("%s: span %q has no rpc.system.name", m, s.Name)
 				}
 			}
 			if slices.Sort(got); !slices.Equal(got, want) {

@@ -104,8 +104,10 @@ func standardAttributes(kind trace.SpanKind, operation, target, method string) (
 	operationType := "process"
 	switch kind {
 	case trace.SpanKindClient, trace.SpanKindServer:
-		add("rpc.system", "pando")
-		add("rpc.service", target)
+		if target != "" {
+			method = target + "/" + method
+		}
+		add("rpc.system.name", "pando")
 		add("rpc.method", method)
 	case trace.SpanKindProducer:
 		operationType = "send"
