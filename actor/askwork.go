@@ -39,6 +39,7 @@ func (q *replyTarget) askID() askID {
 // expectCallback records a call of Go or AskThen, and returns the work that it belongs to.
 func (c *core) expectCallback() *askWork {
 	p := &c.extra().pending
+	p.callbacks++
 	w := p.inCallback
 	if c.replyTo.askID() != (askID{}) {
 		w = p.workFor(&c.replyTo)
@@ -73,6 +74,16 @@ func (p *pendingWork) addReplier(r *replier) {
 	}
 }
 
+// owesReply reports whether an ask waits for a callback.
+func (p *pendingWork) owesReply() bool {
+	for _, w := range p.byAsk { // order: any of them is enough
+		if w.replier != nil && !w.replier.done.Load() {
+			return true
+		}
+	}
+	return false
+}
+
 // finishCallback is called when a callback and the handler of its result have succeeded, or the actor
 // resumes after their failure.
 func (p *pendingWork) finishCallback() {
@@ -92,7 +103,7 @@ func (p *pendingWork) finishCallback() {
 func (c *core) dropCallbacks() {
 	p := &c.x.pending
 	dropped := p.byAsk
-	p.byAsk, p.inCallback = nil, nil
+	p.callbacks, p.byAsk, p.inCallback = 0, nil, nil
 	if c.stash != nil {
 		for _, d := range slices.Concat(c.stash.stashed, c.stash.replay) {
 			delete(dropped, d.replyTo.askID())

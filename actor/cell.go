@@ -131,6 +131,7 @@ func (c *cell[M]) handleAndReplay(m any) {
 
 // handleResult handles what a function of Go or AskThen returns, unless that is None.
 func (c *cell[M]) handleResult(w *askWork, then func() M) {
+	c.core.x.pending.callbacks--
 	c.core.noResult, c.core.x.pending.inCallback = false, w
 	if m := then(); !c.core.noResult {
 		c.handle(delivery{msg: m})

@@ -99,6 +99,7 @@ type extra struct {
 	askSpans       map[*sendSpan]struct{} // of the calls of AskThen whose callbacks have not run
 	pending        pendingWork
 	timers         *timers
+	drain          *drain // nil unless a graceful stop has to wait
 	idle           idleTracker
 	failureCounts  map[failureKind]int
 	cause          error // the failure from which the actor has not recovered
@@ -267,7 +268,10 @@ func (c *core) closeMailbox() {
 	}
 }
 
-func (c *core) deadLetterStopped(msg any) { c.deadLetter(msg, ErrStopped) }
+func (c *core) deadLetterStopped(msg any) {
+	c.noteDropped(msg)
+	c.deadLetter(msg, ErrStopped)
+}
 
 // Refuse is called by the mailbox, on the sender's goroutine.
 func (c *core) Refuse(msg any, reason error) {

@@ -44,3 +44,6 @@ func Pause(d Decision) time.Duration { return d.after }
 
 // NextID returns an anonymous id in either version of protoactor.
 var NextID = nextID
+
+// ErrUnfinished is the error of a Stop that has dropped work.
+var ErrUnfinished = errUnfinished

@@ -11,8 +11,8 @@ import (
 
 // InvokeUserMessage is called by the mailbox.
 func (c *core) InvokeUserMessage(msg any) {
-	if c.phase != running || c.stopRequested {
-		c.deadLetter(msg, ErrStopped)
+	if c.phase != running || c.stopRequested || c.isDraining() && isForBehavior(msg) {
+		c.deadLetterStopped(msg)
 		return
 	}
 	c.justRestarted = false
@@ -28,10 +28,12 @@ func (c *core) InvokeUserMessage(msg any) {
 	case *signal:
 		if m.gen == c.gen {
 			m.run()
+			c.afterCallback()
 		}
 		return
 	case *askContinuation:
 		m.run()
+		c.afterCallback()
 		return
 	default:
 		c.msg = m
@@ -45,6 +47,12 @@ func (c *core) InvokeUserMessage(msg any) {
 	}
 	c.isUserMsg = false
 	c.clearCurrent()
+}
+
+// isForBehavior reports whether a message from the mailbox is a user's.
+func isForBehavior(msg any) bool {
+	bare, _ := unwrapEnvelope(msg)
+	return isUserMessage(bare)
 }
 
 func (c *core) clearCurrent() {
@@ -89,6 +97,9 @@ func (c *core) autoRespond(msg any) {
 }
 
 func (c *core) handlePoisonPill() {
+	if c.stopWaiters != nil {
+		c.stopWaiters.reached = true
+	}
 	if c.postponeStop() {
 		return
 	}
@@ -173,6 +184,10 @@ func (c *core) InvokeSystemMessage(msg any) {
 		if c.x != nil {
 			c.x.broadcasts = nil
 		}
+	case parentsRequest:
+		c.handleParentsRequest(m.waiter)
+	case drainCheck:
+		c.handleDrainCheck()
 	case *stopWaiter:
 		c.addStopWaiter(m)
 		c.superviseItself()

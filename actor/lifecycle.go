@@ -96,6 +96,11 @@ func (c *core) beginRestart() {
 }
 
 func (c *core) stopChildrenThenFinish() {
+	if c.x != nil && c.x.drain == nil && !c.x.children.Empty() && c.isPlannedEntityStop() {
+		c.beginDrain(drainCheckInterval)
+		c.drainChildren()
+		return
+	}
 	c.stopChildren()
 	c.tryFinish()
 }
@@ -173,6 +178,7 @@ func (c *core) resume() {
 func (c *core) clearFailure() {
 	c.failed = false
 	if c.x != nil {
+		c.repeatStopRequest()
 		c.x.pending.finishCallback()
 		pending := c.x.escalated
 		c.x.cause, c.x.escalated = nil, nil
@@ -182,6 +188,7 @@ func (c *core) clearFailure() {
 
 // finishStop unregisters the actor and delivers Stopped.
 func (c *core) finishStop() {
+	c.endDrain()
 	c.unwatchAll()
 	c.sys.unregister(c)
 	defer c.cleanUp()
@@ -217,7 +224,9 @@ func (c *core) notifyTerminated(x *extra) {
 		}
 		x.watchers.ForEach(func(_ int, pid *pa.PID) { tell(pid) })
 	}
+	unfinished := c.stopWaiters != nil && c.stopWaiters.unfinished
 	for t := c.stopWaiters; t != nil; t = t.next {
+		t.unfinished = unfinished
 		close(t.done)
 	}
 	c.stopWaiters = nil
@@ -263,6 +272,9 @@ func (c *core) handleTerminated(t *pa.Terminated) {
 	}
 	switch c.phase {
 	case running:
+		if c.drainsChildren() && c.x.children.Empty() {
+			c.repeatStopRequest()
+		}
 		c.invokeLifecycle(t)
 	case restarting, stopping: // an untyped actor may fail at it, and would wait for ever
 		defer c.tryFinish()

@@ -8,6 +8,7 @@ type pendingWork struct {
 	replies    atomic.Int32 // answers that somebody waits for and a Replier is to give
 
 	// Owned by the actor.
+	callbacks  int                // calls of Go and AskThen whose callbacks have not begun
 	byAsk      map[askID]*askWork // the work with outstanding callbacks
 	inCallback *askWork           // the work whose callback is running or has failed
 }

@@ -35,8 +35,8 @@ func TestStopDrainsAPool(t *testing.T) {
 						pool.Tell(job{do: "wait"})
 					}
 				}
-				if err := actor.Stop(soon(k), pool); err != nil {
-					k.Fatal(err)
+				if err := actor.Stop(soon(k), pool); (err != nil) != (tc.handled < 19) {
+					k.Fatalf("Stop returned %v after %d jobs", err, tc.handled)
 				}
 				counts(p, tc.handled)
 			})

@@ -234,6 +234,8 @@ func (c *core) addChild(pid *pa.PID) {
 	x.children.Add(pid)
 	if c.phase != running {
 		c.sys.sendSystem(pid, stopMessage)
+	} else if c.drainsChildren() {
+		c.repeatStopRequest()
 	}
 }
 

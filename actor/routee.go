@@ -60,8 +60,6 @@ type pool[M any] struct {
 	new   func() Behavior[M]
 	opts  []SpawnOption
 	slots []slot
-
-	stopping bool // the routees are handling their last messages
 }
 
 // slot is a position in a pool. It outlives its routee, so a replacement gets the same keys.
@@ -82,9 +80,6 @@ func (s *slot) nextName(i int) string {
 
 // spawnRoutee starts the routee of an empty slot.
 func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
-	if p.stopping {
-		return
-	}
 	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, p.opts...)
 	if err != nil {
 		if !errors.Is(err, ErrStopped) {

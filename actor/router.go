@@ -23,9 +23,7 @@ const maxPool = 1 << 24
 // caller. Messages from one sender to the same routee keep their order. A router never waits for
 // mailbox space, even for [Ref.Send]: a message that a full routee refuses becomes a dead letter.
 //
-// [Stop] applies to each routee, so their queued messages are handled first. Later messages become
-// dead letters, and routees are no longer replaced. If the pool stops with its parent or its system,
-// the queued messages become dead letters too.
+// As with any children, [Stop] lets the routees handle their queued messages first.
 //
 // Pool returns Spawn's errors, or an error for an invalid size or r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
@@ -161,7 +159,6 @@ func (r *router[M]) Started(c *Context[any]) error {
 		for i := range r.pool.slots {
 			r.pool.spawnRoutee(c, r, i)
 		}
-		r.stopIfDrained(c)
 		return nil
 	}
 	for _, ref := range *r.members {
@@ -199,7 +196,6 @@ func (r *router[M]) Terminated(c *Context[any], who Gone) error {
 	}
 	if to := r.remove(who.Ref); to != nil && r.pool != nil {
 		r.pool.replaceRoutee(c, r, to)
-		r.stopIfDrained(c)
 	}
 	return nil
 }
@@ -216,11 +212,6 @@ func (r *router[M]) Stopped(*Context[any], error) {
 
 // route passes the current message on.
 func (r *router[M]) route(c *Context[any], m M) {
-	if r.pool != nil && r.pool.stopping {
-		c.cell.core.sys.DeadLetter(c.cell.core.self(), c.cell.core.replyTo.pid(), m, ErrStopped)
-		c.cell.core.replyTo = replyTarget{}
-		return
-	}
 	if len(r.routees) == 0 {
 		c.Forward(Ref[any]{}) // a dead letter, of which the asker hears
 		return

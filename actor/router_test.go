@@ -306,7 +306,7 @@ func TestScatterGatherEndsWithTheRouter(t *testing.T) {
 			result <- err
 		}()
 		k.Settle()
-		k.Stop(pool)
+		wantErr(t, actor.Stop(soon(k), pool), actor.ErrUnfinished)
 		wantErr(t, <-result, actor.ErrAnswerLost)
 	})
 }

@@ -309,7 +309,7 @@ func (w *shapes) step(sender int, waits *sync.WaitGroup) {
 		w.note(nil, "stop %v", who)
 		oneOf(w, w.sys.Proto().Root.Stop, w.sys.Proto().Root.Poison, func(*pa.PID) {
 			waits.Go(func() {
-				if err := actor.Stop(soon(w.t), who); err != nil {
+				if err := actor.Stop(soon(w.t), who); err != nil && !errors.Is(err, actor.ErrUnfinished) {
 					w.t.Error(err)
 				}
 			})

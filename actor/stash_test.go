@@ -120,9 +120,7 @@ func TestStashLimitAndStop(t *testing.T) {
 		for i := range 1001 {
 			ref.Tell(i)
 		}
-		if err := actor.Stop(t.Context(), ref); err != nil {
-			t.Fatal(err)
-		}
+		wantErr(t, actor.Stop(t.Context(), ref), actor.ErrUnfinished)
 		if full != 1 {
 			t.Errorf("ErrStashFull %d times, want once", full)
 		}

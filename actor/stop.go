@@ -14,6 +14,12 @@ import (
 // entity cannot be stopped this way. If this node rejoins its cluster while Stop waits for an actor
 // on another node, Stop returns [ErrRejoined]; call it again.
 //
+// The actor refuses later messages, including those of its children. If it has stashed messages, or
+// asks that wait for [Go] or [AskThen], it runs its callbacks and timers for up to five seconds. Then
+// its children stop in the same way, all at once. For an actor on this node, Stop returns an error if
+// it or a descendant leaves such work or queued messages unfinished. An untyped actor stops its
+// children immediately, as in protoactor.
+//
 // An actor releases its address before its Stopped runs. From then on Stop waits only if given the
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
 //
@@ -65,6 +71,10 @@ type stopWaiter struct {
 	untilPrune int             // how many more are added before the list is pruned
 	ctx        context.Context // the caller has given up when this is done
 	done       chan struct{}   // closed at the actor's end
+
+	// The first waiter of the list keeps these for all. A caller may read unfinished once done is closed.
+	reached    bool // the stop request has left the mailbox, so the remaining messages came later
+	unfinished bool // work from before the request was dropped
 }
 
 // addStopWaiter also prunes the waiters that have given up, whenever the list has doubled.
@@ -77,6 +87,7 @@ func (c *core) addStopWaiter(t *stopWaiter) {
 	if t.next == nil {
 		return
 	}
+	t.reached, t.unfinished = t.next.reached, t.next.unfinished
 	t.untilPrune = t.next.untilPrune - 1
 	if t.untilPrune >= 0 {
 		return
@@ -138,6 +149,9 @@ func (c *core) awaitTermination(ctx context.Context, orders ...any) error {
 	}
 	select {
 	case <-t.done:
+		if t.unfinished && len(orders) > 0 {
+			return errUnfinished
+		}
 		return nil
 	case <-c.sys.terminated: // the mailbox will not run again
 		return nil

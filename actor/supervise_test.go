@@ -904,9 +904,11 @@ func TestParentStopsAFailingChild(t *testing.T) {
 						kid.Tell(errBoom)
 						kid.Tell("queued")
 						time.Sleep(time.Second)
-						if err := actor.Stop(soon(t), kid); err != nil {
-							t.Error(err)
+						var want error
+						if name == "stop" {
+							want = actor.ErrUnfinished
 						}
+						wantErr(t, actor.Stop(soon(t), kid), want)
 					})
 					time.Sleep(time.Minute)
 					d.want(t, test.want...)

@@ -123,7 +123,7 @@ func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
 		return // not watched, or the watch is the successor's
 	}
 	delete(c.core.x.watched, key)
-	if c.core.phase >= stopping {
+	if c.core.phase >= stopping || c.core.drainsChildren() {
 		return
 	}
 	g := Gone{PID: w.pid, Ref: c.core.sys.format(w.pid), Why: goneReason(t.Why)}

@@ -145,7 +145,7 @@ func Ask[R any](k *Kit, e actor.Envelope) R {
 }
 
 // Stop lets an actor handle its queued messages and waits until it has stopped. The test fails if
-// that takes longer than Patience.
+// that takes longer than Patience, or if work remains unfinished: see [actor.Stop].
 func (k *Kit) Stop(who actor.Addressable) {
 	k.Helper()
 	ctx, cancel := context.WithTimeout(k.Context(), expectTimeout)

@@ -74,6 +74,7 @@ var _ interface {
 	LogAttrs() []any
 	MayBeReplaced() bool
 	Postpone(any) bool
+	StopIsPlanned() bool
 } = (*entity)(nil)
 
 // RegisterHandlers puts the entity between the mailbox and the actor.
@@ -110,6 +111,15 @@ func (e *entity) isMoving() bool {
 	e.queue.lock()
 	defer e.queue.unlock()
 	return e.has(moving) && !e.has(stopsItself)
+}
+
+// StopIsPlanned reports whether the children of a stopping entity may finish their queued messages. That is
+// so in a move or passivation, as long as the node has its lease.
+func (e *entity) StopIsPlanned() bool {
+	e.queue.lock()
+	planned := !e.has(stopsItself) && !e.queue.dropped
+	e.queue.unlock()
+	return planned && !e.tokens.stopped.Load() && e.tokens.mayAct()
 }
 
 // InvokeSystemMessage handles the router's signals, and records a stop. Started, Restart and Terminated run

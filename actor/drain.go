@@ -1,0 +1,195 @@
+package actor
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+)
+
+// A typed actor that reaches a stop request may have set work aside or passed it on. It then drains: it
+// refuses further messages, but still supervises and runs its callbacks. First it waits for the
+// callbacks that its stash or an ask depends on. Then it passes the request on to its children. After
+// each step it repeats the request to itself, behind the results that have arrived.
+
+const (
+	// drainTimeout bounds the wait for callbacks, since background work may run until it is canceled. It
+	// also bounds an entity's wait for its children, and is half of the default time for a leave.
+	drainTimeout = 5 * time.Second
+	// drainCheckInterval is how often an entity checks that its children may continue.
+	drainCheckInterval = 100 * time.Millisecond
+)
+
+var errUnfinished = errors.New("actor: stopped, but it or a descendant has left queued work unfinished")
+
+// drain is the state of a graceful stop that has to wait.
+type drain struct {
+	deadline time.Time
+	timer    *time.Timer             // posts drainCheck
+	repeated bool                    // the repeated stop request is in the mailbox
+	children map[*pa.PID]*stopWaiter // those that were asked to stop; nil during the wait for callbacks
+}
+
+// drainCheck is the system message of drain.timer.
+type drainCheck struct{}
+
+// parentsRequest is the system message with which a parent asks a child to stop behind its queue.
+type parentsRequest struct{ waiter *stopWaiter }
+
+func (c *core) isDraining() bool { return c.x != nil && c.x.drain != nil }
+
+// drainsChildren reports whether the stop request was passed on.
+func (c *core) drainsChildren() bool { return c.isDraining() && c.x.drain.children != nil }
+
+// postponeStop handles a stop request, and reports whether the actor has to wait. An untyped actor
+// does not, as in protoactor.
+func (c *core) postponeStop() bool {
+	if c.x == nil || c.h.actor() != nil {
+		return false
+	}
+	if c.x.drain == nil {
+		if !c.awaitsCallbacks() && c.x.children.Empty() {
+			return false
+		}
+		c.beginDrain(drainTimeout)
+	}
+	d := c.x.drain
+	d.repeated = false
+	if d.children == nil && c.awaitsCallbacks() && time.Now().Before(d.deadline) {
+		return true
+	}
+	c.drainChildren()
+	return !c.x.children.Empty()
+}
+
+func (c *core) beginDrain(firstCheck time.Duration) {
+	c.x.drain = &drain{deadline: time.Now().Add(drainTimeout)}
+	c.x.drain.timer = time.AfterFunc(firstCheck, func() { c.postSystem(drainCheck{}) })
+}
+
+// awaitsCallbacks reports whether a callback or timer may yet unstash messages or answer an ask.
+func (c *core) awaitsCallbacks() bool {
+	p := &c.x.pending
+	return c.stash.hasMessages() && (p.callbacks > 0 || c.x.timers != nil) || p.owesReply()
+}
+
+// drainChildren passes the stop request on to the children that do not have it yet.
+func (c *core) drainChildren() {
+	d := c.x.drain
+	if d.children == nil {
+		d.children = map[*pa.PID]*stopWaiter{}
+	}
+	c.x.timers.stop()
+	c.x.timers = nil
+	ctx := c.stopContext()
+	for _, pid := range c.x.children.Values() {
+		if d.children[pid] != nil {
+			continue
+		}
+		d.children[pid] = &stopWaiter{ctx: ctx, done: make(chan struct{})}
+		if child := c.sys.coreOf(pid); child != nil {
+			child.postSystem(parentsRequest{d.children[pid]})
+		} else if c.sys.isRegistered(pid.Id) || !c.sys.isLocal(pid) {
+			c.sys.send(pid, poisonMessage)
+		}
+	}
+}
+
+// stopContext returns the context of the latest caller of Stop. If nobody waits, it is done, so that a
+// child that cannot start gives up: see stopIsDue.
+func (c *core) stopContext() context.Context {
+	if c.stopWaiters != nil {
+		return c.stopWaiters.ctx
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	return ctx
+}
+
+// handleParentsRequest is [Stop] as a parent calls it. A failed actor without messages need not restart
+// first.
+func (c *core) handleParentsRequest(t *stopWaiter) {
+	c.addStopWaiter(t)
+	switch {
+	case c.phase == stopped:
+	case c.failed && !c.stash.hasMessages() && c.queue().UserMessageCount() == 0 && c.x.children.Empty():
+		c.postSystem(stopMessage)
+	default:
+		c.postUser(poisonMessage)
+		c.superviseItself()
+	}
+}
+
+// repeatStopRequest makes a draining actor decide again whether it has to wait.
+func (c *core) repeatStopRequest() {
+	if c.isDraining() && !c.x.drain.repeated && c.phase == running {
+		c.x.drain.repeated = true
+		c.postUser(poisonMessage)
+	}
+}
+
+// afterCallback is called when a callback or a timer's message has been handled.
+func (c *core) afterCallback() {
+	if c.isDraining() && !c.drainsChildren() {
+		c.repeatStopRequest()
+	}
+}
+
+// plannedStopper is the mailbox of an entity. It keeps the entity's own messages for its successor, so
+// the entity stops at once, and only its children drain.
+type plannedStopper interface {
+	// StopIsPlanned reports whether the entity is moving or being passivated, and still has its lease.
+	StopIsPlanned() bool
+}
+
+func (c *core) isPlannedEntityStop() bool {
+	if c.phase != stopping || c.failed || c.hasDefaultMailbox() {
+		return false
+	}
+	e, ok := c.custom.Mailbox.(plannedStopper)
+	return ok && e.StopIsPlanned()
+}
+
+// handleDrainCheck ends a wait whose time is over.
+func (c *core) handleDrainCheck() {
+	switch {
+	case !c.isDraining():
+	case c.phase != stopping:
+		c.repeatStopRequest()
+	case c.isPlannedEntityStop() && time.Now().Before(c.x.drain.deadline):
+		c.x.drain.timer.Reset(drainCheckInterval)
+	default:
+		c.stopChildren()
+	}
+}
+
+// noteDropped records what becomes of a message in the mailbox of an actor that has stopped.
+func (c *core) noteDropped(msg any) {
+	if t := c.stopWaiters; t != nil {
+		bare, _ := unwrapEnvelope(msg)
+		if _, ok := bare.(*pa.PoisonPill); ok {
+			t.reached = true
+		} else if !t.reached && isUserMessage(bare) {
+			t.unfinished = true
+		}
+	}
+}
+
+// endDrain records whether the actor or one of its children leaves work unfinished.
+func (c *core) endDrain() {
+	unfinished := c.stash.hasMessages() || c.x != nil && c.x.pending.owesReply()
+	if c.isDraining() {
+		c.x.drain.timer.Stop()
+		for _, t := range c.x.drain.children { // order: any of them is enough
+			select {
+			case <-t.done:
+				unfinished = unfinished || t.unfinished
+			default: // it is not a cell, or had stopped already
+			}
+		}
+	}
+	if unfinished && c.stopWaiters != nil {
+		c.stopWaiters.unfinished = true
+	}
+}
