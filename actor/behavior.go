@@ -30,6 +30,7 @@ type Stopper[M any] interface {
 
 // Watcher is an optional interface of behaviors. Terminated is called exactly once for each watched
 // ref, when its actor has stopped or is permanently unreachable, or when the watcher's node rejoins.
+// The call waits in the mailbox, behind the messages that the actor has told the watcher.
 type Watcher[M any] interface {
 	// Terminated is called with the actor that terminated. Returning an error fails the watcher.
 	Terminated(c *Context[M], who Gone) error

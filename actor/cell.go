@@ -36,7 +36,9 @@ func (c *cell[M]) receive() {
 	case *pa.Stopped:
 		c.stopBehavior(c.lastCause())
 	case *pa.Terminated:
-		c.handleWatchedTerminated(msg)
+		if !c.core.queuesTerminated() {
+			c.handleWatchedTerminated(msg)
+		}
 	}
 }
 
@@ -153,19 +155,8 @@ func (c *cell[M]) start() {
 	c.replayDeferred()
 }
 
-// replayDeferred delivers the terminations that arrived while the actor waited for its
-// supervisor, and then the unstashed messages.
-func (c *cell[M]) replayDeferred() {
-	for c.core.x != nil && len(c.core.x.deferredGone) > 0 && c.core.canReceive() {
-		g := *c.core.x.deferredGone[0]
-		c.core.x.deferredGone = c.core.x.deferredGone[1:]
-		if g.PID != nil {
-			c.core.x.dropDeferredGone(c.core.sys.watchKey(g.PID))
-			c.callTerminated(g)
-		}
-	}
-	c.replayStash()
-}
+// replayDeferred delivers the unstashed messages.
+func (c *cell[M]) replayDeferred() { c.replayStash() }
 
 // handleRestarting ends the behavior that failed.
 func (c *cell[M]) handleRestarting() {

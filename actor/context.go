@@ -80,7 +80,7 @@ func (c *Context[M]) Forward(to Ref[M]) {
 }
 
 // Watch requests one call of [Watcher.Terminated] when the given actor stops or its node is
-// removed. If there is no such actor, Terminated is called immediately. Watch is idempotent.
+// removed. If there is no such actor, Terminated is called all the same. Watch is idempotent.
 // Entities cannot be watched.
 //
 // A remote watch is bound to one actor. To watch a successor of the same name before Terminated

@@ -74,6 +74,8 @@ type handler interface {
 	// receiveDirect is receive for a user message straight from the mailbox, which recovers from
 	// panics itself. Recovering at each message would cost more than all the rest.
 	receiveDirect()
+	// handleWatchedTerminated handles a queuedTerminated.
+	handleWatchedTerminated(*pa.Terminated)
 	// incarnate makes a new behavior for a restart.
 	incarnate() error
 	// replayDeferred is called when the actor has recovered from a failure, and for continueReplay.
@@ -91,8 +93,6 @@ type extra struct {
 	children       pa.PIDSet
 	watchers       pa.PIDSet
 	watched        map[string]watchEntry // by watchKey
-	deferredGone   []*Gone               // delivered after recovery; one without a PID was dropped
-	deferredByKey  map[string]*Gone      // the same by watchKey
 	escalated      []*pa.PID             // children whose failure became this actor's
 	broadcasts     map[any]func()        // by system message, until failureBatchEnd: see broadcastOnce
 	asks           map[uint64]struct{}
@@ -221,7 +221,7 @@ func (c *core) postSystem(msg any) {
 	}
 }
 
-// discardStale removes the messages that timers, Go and asks of earlier behaviors left in the
+// discardStale removes the messages that timers, Go, asks and watches of earlier behaviors left in the
 // mailbox. An actor that cannot start never handles them, and each attempt would add more. It
 // returns how many such messages belong to the present behavior.
 func (c *core) discardStale() (own int) {
@@ -237,6 +237,11 @@ func (c *core) discardStale() (own int) {
 				gen = m.gen
 			case *askContinuation:
 				gen = m.gen
+			case *queuedTerminated:
+				if _, watched := c.watchEndedBy((*pa.Terminated)(m)); !watched {
+					return true
+				}
+				gen = c.gen
 			default:
 				return false
 			}

@@ -35,6 +35,10 @@ func (c *core) InvokeUserMessage(msg any) {
 		m.run()
 		c.afterCallback()
 		return
+	case *queuedTerminated:
+		c.h.handleWatchedTerminated((*pa.Terminated)(m))
+		c.afterCallback()
+		return
 	default:
 		c.msg = m
 	}
@@ -223,7 +227,7 @@ func (c *core) EscalateFailure(reason, msg any) {
 	}
 	c.clearCurrent()
 	switch bare.(type) {
-	case *signal, *askContinuation: // internal, not the user's message
+	case *signal, *askContinuation, *queuedTerminated: // internal, not the user's message
 		bare = nil
 	}
 	defer func() {

@@ -35,6 +35,9 @@ func (p *process) SendSystemMessage(pid *pa.PID, msg any) {
 		msg = resumed{}
 	}
 	c.postSystem(msg) // a dead cell still answers a Watch
+	if t, ok := msg.(*pa.Terminated); ok && c.queuesTerminated() {
+		c.postUser((*queuedTerminated)(t))
+	}
 }
 
 // Stop orders the actor to stop before its next message.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -58,37 +57,28 @@ func (b *polls) Receive(c *actor.Context[Command], m Command) error {
 	poll, ok := b.open[m.poll()]
 	if !ok {
 		var err error
-		poll, err = actor.Spawn(c, m.poll(), newTimedPoll)
+		poll, err = actor.Spawn(c, "", newTimedPoll)
 		if err != nil {
 			return err
 		}
 		b.open[m.poll()] = poll
-		c.Watch(poll)
+		c.After(time.Hour, closing{m.poll()})
+	}
+	if _, last := m.(closing); last {
+		delete(b.open, m.poll())
 	}
 	c.Forward(poll)
 	return nil
 }
 
-func (b *polls) Terminated(_ *actor.Context[Command], who actor.Gone) error {
-	maps.DeleteFunc(b.open, func(_ string, poll actor.Ref[Command]) bool {
-		return poll.String() == who.Ref
-	})
-	return nil
-}
+type closing struct{ Poll string }
+
+func (m closing) poll() string { return m.Poll }
 
 type timedPoll struct{ poll }
 
-type closing struct{}
-
-func (closing) poll() string { return "" }
-
 func newTimedPoll() actor.Behavior[Command] {
 	return &timedPoll{poll{votes: map[string]int{}}}
-}
-
-func (p *timedPoll) Started(c *actor.Context[Command]) error {
-	c.After(time.Hour, closing{})
-	return nil
 }
 
 func (p *timedPoll) Receive(c *actor.Context[Command], m Command) error {
@@ -161,6 +151,28 @@ func TestPollCloses(t *testing.T) {
 		k.Advance(time.Minute) // closed: the next vote opens a new poll
 		if n := actortest.Ask[int](k, polls.With(Count{"lunch", "soup"})); n != 0 {
 			k.Errorf("%d votes after the hour, want 0", n)
+		}
+	})
+}
+
+// slowPolls takes a minute for each message.
+type slowPolls struct{ actor.Behavior[Command] }
+
+func (b slowPolls) Receive(c *actor.Context[Command], m Command) error {
+	time.Sleep(time.Minute)
+	return b.Behavior.Receive(c, m)
+}
+
+func TestPollsLoseNothingWithABacklog(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		polls := actortest.Spawn(k, func() actor.Behavior[Command] { return slowPolls{newPolls()} })
+		for range 400 {
+			polls.Tell(Vote{"lunch", "soup"})
+			k.Advance(30 * time.Second)
+		}
+		k.Advance(24 * time.Hour)
+		if lost := k.DeadLetters(); len(lost) > 0 {
+			k.Errorf("%d votes were lost", len(lost))
 		}
 	})
 }

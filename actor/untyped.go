@@ -79,6 +79,9 @@ func (c *untypedCell) receive() {
 	c.receiveDirect()
 }
 
+// handleWatchedTerminated is never called: an untyped actor receives Terminated at once, as in protoactor.
+func (c *untypedCell) handleWatchedTerminated(*pa.Terminated) {}
+
 func (c *untypedCell) release() { c.producer, c.inner = nil, nil }
 
 func (c *untypedCell) stashCurrent() error { return c.pushStash() }

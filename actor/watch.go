@@ -1,6 +1,10 @@
 package actor
 
-import pa "github.com/asynkron/protoactor-go/actor"
+import (
+	"maps"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+)
 
 // watchEntry is an actor that this one watches.
 type watchEntry struct {
@@ -9,6 +13,7 @@ type watchEntry struct {
 	// exact means that expected is a copy of pid made for this watch. A Terminated with another
 	// pointer belongs to an earlier watch, and was already queued at its Unwatch.
 	exact bool
+	child bool   // it is a child of the watcher
 	uid   uint64 // of this node when the watch began
 }
 
@@ -31,15 +36,15 @@ func (c *core) watch(pid *pa.PID) {
 	}
 	known, ok := x.watched[key]
 	if successor := current != nil && expected == pid && expected != known.expected; ok && !successor {
-		x.watched[key] = watchEntry{pid, known.expected, known.exact, known.uid}
+		known.pid = pid
+		x.watched[key] = known
 		return
 	}
 	exact := !c.sys.isLocal(pid) && c.sys.keepsWatchedPID(pid)
 	if exact {
 		expected = pa.NewPID(pid.Address, pid.Id)
 	}
-	x.dropDeferredGone(key) // the new watch gets its own Terminated
-	x.addWatch(key, watchEntry{pid, expected, exact, c.sys.UID()})
+	x.addWatch(key, watchEntry{pid, expected, exact, c.isChild(pid), c.sys.UID()})
 	c.Watch(pid)
 }
 
@@ -70,7 +75,6 @@ func (c *core) unwatch(pid *pa.PID) {
 		delete(c.x.watched, key)
 		c.Unwatch(pid)
 	}
-	c.x.dropDeferredGone(key)
 }
 
 // unwatchAll removes a stopping actor's watches, so that others do not keep its address. It runs
@@ -86,53 +90,63 @@ func (c *core) unwatchAll() {
 	c.x.watched = nil
 }
 
-// deferGone keeps a termination until the actor has recovered from its failure.
-func (x *extra) deferGone(key string, g *Gone) {
-	if x.deferredByKey == nil {
-		x.deferredByKey = map[string]*Gone{}
-	}
-	x.deferredGone, x.deferredByKey[key] = append(x.deferredGone, g), g
+// queuedTerminated is a Terminated in the user queue of a typed actor, where it follows the messages of the
+// actor that has stopped. The watch lasts until then, so Unwatch cancels it.
+type queuedTerminated pa.Terminated
+
+// ExemptFromLimit keeps a full mailbox from dropping it.
+func (*queuedTerminated) ExemptFromLimit() {}
+
+// RanksLast keeps it behind those messages in a priority mailbox.
+func (*queuedTerminated) RanksLast() {}
+
+// IgnoreDeadLetterLogging tells protoactor that losing one is nothing to log.
+func (*queuedTerminated) IgnoreDeadLetterLogging() {}
+
+// queuesTerminated reports whether the behavior learns of terminations through the user queue. A router
+// learns at once, so that it sends its backlog to the remaining routees. Any goroutine may call it.
+func (c *core) queuesTerminated() bool {
+	_, untyped := c.h.(*untypedCell)
+	return !untyped && !c.config.isRouter
 }
 
-func (x *extra) dropDeferredGone(key string) {
-	if g := x.deferredByKey[key]; g != nil {
-		delete(x.deferredByKey, key)
-		*g = Gone{}
-	}
-}
-
-// unwatchChildren drops the watches of the children that a restart stops, so that the new
-// behavior gets no Terminated for them.
+// unwatchChildren drops the watches of a restarting actor's children, so that the new behavior gets no
+// Terminated for them, even if they have stopped already.
 func (c *core) unwatchChildren() {
+	if c.x != nil {
+		maps.DeleteFunc(c.x.watched, func(_ string, w watchEntry) bool { return w.child })
+	}
+}
+
+// watchEndedBy returns the current watch that t ends, if there is one.
+func (c *core) watchEndedBy(t *pa.Terminated) (w watchEntry, ok bool) {
 	if c.x == nil || len(c.x.watched) == 0 {
-		return
+		return w, false
 	}
-	for _, pid := range c.x.children.Values() {
-		delete(c.x.watched, c.sys.watchKey(pid))
+	w, ok = c.x.watched[c.sys.watchKey(t.Who)]
+	if ok && w.expected != t.Who { // the watch may be a successor's
+		ok = !w.exact && !c.isReplacedChild(t.Who) && !c.isSuccessor(t.Who, w.expected)
 	}
+	return w, ok
 }
 
 // handleWatchedTerminated passes a Terminated to the behavior if it matches a current watch.
 func (c *cell[M]) handleWatchedTerminated(t *pa.Terminated) {
-	if c.core.x == nil {
+	w, ok := c.core.watchEndedBy(t)
+	if !ok {
 		return
 	}
-	key := c.core.sys.watchKey(t.Who)
-	w, ok := c.core.x.watched[key]
-	if !ok || w.expected != t.Who && (w.exact || c.core.isReplacedChild(t.Who) || c.core.isSuccessor(t.Who, w.expected)) {
-		return // not watched, or the watch is the successor's
+	if !c.core.canReceive() { // a router that waits for its supervisor
+		c.core.postUser((*queuedTerminated)(t))
+		return
 	}
-	delete(c.core.x.watched, key)
-	if c.core.phase >= stopping || c.core.drainsChildren() {
+	delete(c.core.x.watched, c.core.sys.watchKey(t.Who))
+	if c.core.drainsChildren() {
 		return
 	}
 	g := Gone{PID: w.pid, Ref: c.core.sys.format(w.pid), Why: goneReason(t.Why)}
 	if !c.core.sys.isLocal(w.pid) && c.core.sys.endedByRejoin(t, w.uid) {
 		g.Why = ErrRejoined
-	}
-	if !c.core.canReceive() {
-		c.core.x.deferGone(key, &g)
-		return
 	}
 	c.callTerminated(g)
 	c.replayStash()

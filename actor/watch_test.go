@@ -217,7 +217,7 @@ func TestTerminatedWhileChildrenEnd(t *testing.T) {
 		want  []string
 	}{
 		"told":      {func(*actor.Context[any], actor.Ref[any]) {}, []string{"gone"}},
-		"watched":   {func(c *actor.Context[any], r actor.Ref[any]) { c.Watch(r) }, []string{"gone: " + actor.ErrNoActor.Error()}},
+		"watched":   {func(c *actor.Context[any], r actor.Ref[any]) { c.Watch(r) }, []string{"gone"}},
 		"unwatched": {func(c *actor.Context[any], r actor.Ref[any]) { c.Unwatch(r) }, nil},
 	}
 	for name, test := range tests {

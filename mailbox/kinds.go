@@ -43,7 +43,8 @@ func Bounded(n int, p Policy) Producer {
 // reply, that message gets the last level. With more than 1024 levels it is called at each
 // comparison, as in [StablePriorityFunc].
 //
-// The stop request, protoactor's PoisonPill, ranks last without a call of level.
+// The stop request, protoactor's PoisonPill, ranks last without a call of level. So does the notice
+// that a watched actor has terminated.
 func StablePriority(levelCount int, level func(msg any) int) Producer {
 	if levelCount > maxLevels {
 		of := func(msg any) int { return min(max(0, level(msg)), levelCount-1) }

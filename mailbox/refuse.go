@@ -39,6 +39,9 @@ func isExempt(msg any) bool {
 
 // ranksLast reports whether msg must follow all queued messages, whatever their priority.
 func ranksLast(msg any) bool {
-	_, ok := pa.UnwrapEnvelopeMessage(msg).(*pa.PoisonPill)
-	return ok
+	switch pa.UnwrapEnvelopeMessage(msg).(type) {
+	case *pa.PoisonPill, interface{ RanksLast() }: // package actor's Terminated
+		return true
+	}
+	return false
 }

@@ -225,7 +225,7 @@ type dependent struct{ starter }
 
 func (*dependent) Terminated(c *actor.Context[*text], _ actor.Gone) error { c.Stop(); return nil }
 
-// News of an end overtakes the messages that wait. An entity that always stops at it never takes one.
+// An entity that always stops at a Terminated first handles the messages that wait.
 func TestEntityThatWatchesWhatIsGone(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
 		var starts atomic.Int64
@@ -240,11 +240,12 @@ func TestEntityThatWatchesWhatIsGone(t *testing.T) {
 		a := w.start("a:1", hosting(kind)...)
 		w.decide(0)
 		w.settle()
-		if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "hello"); !errors.Is(err, ErrNotStarted) {
-			t.Errorf("got %v, want %v", err, ErrNotStarted)
+		if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "hello"); err != nil {
+			t.Error(err)
 		}
-		if n := starts.Load(); n > 100 {
-			t.Errorf("%d starts for one message, want few", n)
+		time.Sleep(time.Minute)
+		if n := starts.Load(); n != 1 {
+			t.Errorf("%d starts for one message, want 1", n)
 		}
 	})
 }

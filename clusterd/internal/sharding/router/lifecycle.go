@@ -130,6 +130,8 @@ func isUserMessage(msg any) bool {
 		return false
 	case mailbox.Carrier, arrivalStamp, countMark, idleCheck, replaySignal:
 		return false
+	case interface{ RanksLast() }: // package actor's Terminated
+		return false
 	}
 	return true
 }
