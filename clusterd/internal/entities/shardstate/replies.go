@@ -11,8 +11,8 @@ import (
 
 // A purge removes a stored reply by overwriting the receipt of its idempotency key, which needs no new format.
 
-// FinalUnknownCode marks an unknown outcome after which callers make no further attempt. Earlier releases
-// recognize only this text.
+// FinalUnknownCode marks an unknown outcome after which callers make no further attempt. Its text is part
+// of stored receipts.
 const FinalUnknownCode = "$key-expired"
 
 // PurgedOutcome replaces the reply of a purged key. It is stored and compared, so it must not change.

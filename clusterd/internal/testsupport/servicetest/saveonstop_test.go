@@ -197,7 +197,7 @@ func TestLastNodesWaitOnlyForRunningEntities(t *testing.T) {
 	}
 }
 
-// A member of an earlier release never reports its entities either, and only a view ends the wait for it.
+// Only a view ends the wait for a member that never reports its entities.
 func TestLeaveContinuesWhenTheAwaitedMemberIsRemoved(t *testing.T) {
 	const hang = 20 * time.Second
 	services := func(i int, savers clusterd.Service) []clusterd.Service {
