@@ -39,8 +39,8 @@ func TestFailedParentInterruptsAChildThatWaitsForIt(t *testing.T) {
 				parent := spawn(k, k.System(), "", func(c *actor.Context[int], n int) error {
 					switch n {
 					case 0:
+						c.Self().Tell(2) // before the child fills the mailbox
 						spawn(k, c, "", feed).Tell(c.Self())
-						c.Self().Tell(2)
 					case 2:
 						return errBoom
 					case 3:
