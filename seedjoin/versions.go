@@ -47,7 +47,7 @@ func versionMismatchText(joiner, cluster Versions) string {
 // changes nothing. The code of the refusal is the reply.
 
 // finalizationQuery returns that Join. Its inverted range meets only that of a cluster which supports
-// MinProtocol and has not finalized it. Such a cluster goes on to compare the settings, and replies
+// MinProtocol and has not finalized it. Such a cluster then compares the settings, and replies
 // WrongSettings. Any other replies WrongVersion.
 func (m *Machine) finalizationQuery() Join {
 	return Join{

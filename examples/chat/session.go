@@ -283,7 +283,7 @@ func (s *session) sendPresence(users []string, unlisted uint32) {
 		return
 	}
 	f := presenceFrame{Type: "presence", Users: users, Unlisted: unlisted, Joined: []string{}, Left: []string{}}
-	if unlisted == 0 && s.unlisted == 0 { // partial lists do not show who has come or gone
+	if unlisted == 0 && s.unlisted == 0 { // partial lists do not show which users have joined or left
 		f.Joined, f.Left = without(users, s.users), without(s.users, users)
 	}
 	s.send(f)
