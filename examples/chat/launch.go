@@ -66,7 +66,7 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
-	err := errors.Join(endpoint.Check("listen", cfg.listen), endpoint.CheckAnyPort("http", cfg.http))
+	err := errors.Join(endpoint.Check("listen", cfg.listen), endpoint.CheckClusterPort(cfg.listen, "", ""), checkHTTP(cfg.http))
 	if cfg.admin != "" {
 		err = errors.Join(err, endpoint.CheckAnyPort("admin", cfg.admin))
 	}

@@ -62,13 +62,18 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	cfg := &nodeConfig{}
 	f := cli.Flags("chat node", nodeAbout, w)
 	cfg.Flags(f, "chat", ", shown in the member list")
-	f.StringVar(&cfg.http, "http", "", "HTTP `address` for the web page and the terminal client (required)")
+	f.StringVar(&cfg.http, "http", "", "loopback `address` for the web page and the terminal client (required)")
 	roles := f.String("roles", "", "comma-separated `roles` of the node, shown in the member list")
 	if err := cli.Parse(f, args); err != nil {
 		return cfg, err
 	}
 	cfg.Roles = endpoint.Split(*roles)
-	return cfg, errors.Join(cfg.Check(), endpoint.CheckAnyPort("http", cfg.http))
+	return cfg, errors.Join(cfg.Check(), checkHTTP(cfg.http))
+}
+
+// checkHTTP accepts only a loopback address, because the chat has no login.
+func checkHTTP(address string) error {
+	return errors.Join(endpoint.CheckAnyPort("http", address), endpoint.CheckPublic("http", address, false, "run the sample durablechat, which has a password"))
 }
 
 // run runs the node until ctx ends, then makes it leave; again cuts that short.

@@ -32,6 +32,9 @@ func run(ctx context.Context, listen string, seeds []string, web string) error {
 		return err
 	}
 	defer listener.Close()
+	if !listener.Addr().(*net.TCPAddr).IP.IsLoopback() {
+		return fmt.Errorf("-http %s: the polls have no login, so use a loopback address", web)
+	}
 
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name:     "polls",

@@ -17,13 +17,14 @@ type access struct {
 	cert, key string // files
 }
 
-// check reads the files, so that a mistake is reported at startup.
-func (a *access) check() error {
+// check reads the files, so that a mistake is reported at startup. It refuses to serve other machines at
+// the address clients without a login.
+func (a *access) check(clients string) error {
 	if err := endpoint.CheckTLS(a.cert, a.key); err != nil {
 		return err
 	}
 	if a.users == "" {
-		return nil
+		return endpoint.CheckPublic("clients", clients, false, "set -users")
 	}
 	if _, err := passwordfile.ReadUsers(a.users); err != nil {
 		return cli.Usagef("-users: %s", err)

@@ -9,7 +9,7 @@ import (
 // clientFlags adds the flags that configure serving clients. The launcher forwards them to its
 // nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
-	f.StringVar(&a.users, "users", "", "`file` with one name:password line per user; without it, clients are not authenticated")
+	f.StringVar(&a.users, "users", "", "`file` with one name:password line per user; required unless -clients is a loopback address")
 	f.StringVar(&a.cert, "client-tls-cert", "", "certificate `file`; with -client-tls-key, enables TLS for clients")
 	f.StringVar(&a.key, "client-tls-key", "", "private key `file` for -client-tls-cert")
 	f.IntVar(&l.clients, "max-clients", l.clients, "maximum `number` of connected clients")

@@ -94,7 +94,8 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 			return cfg, cli.Usagef("-%s %s: want an IP address with %d others after it, such as 127.0.0.1:9042", f.name, f.address, nodesAtStart-1)
 		}
 	}
-	return cfg, errors.Join(endpoint.CheckDistinct(nodeAddresses(cfg.clients), nodeAddresses(cfg.listen), nodeAddresses(cfg.admin)), cfg.limits.check(), cfg.access.check())
+	return cfg, errors.Join(endpoint.CheckDistinct(nodeAddresses(cfg.clients), nodeAddresses(cfg.listen), nodeAddresses(cfg.admin)),
+		endpoint.CheckClusterPort(cfg.listen, "", ""), cfg.limits.check(), cfg.access.check(cfg.clients))
 }
 
 // nodeAddresses returns consecutive addresses for all nodes, nil if first is not IP:PORT or they run

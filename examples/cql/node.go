@@ -82,7 +82,7 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 		return cfg, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas)
 	}
 	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.Listen}, []string{cfg.Admin})
-	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.limits.check(), cfg.access.check())
+	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.limits.check(), cfg.access.check(cfg.clients))
 }
 
 // run runs the node until ctx ends, then makes it leave; again cuts that short.

@@ -26,7 +26,7 @@ func routes(via entity.Caller) (http.Handler, error) {
 	mux.Handle("/api/", api)
 	mux.Handle("GET /static/", http.FileServerFS(static))
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) { http.ServeFileFS(w, r, static, "static/index.html") })
-	return mux, nil
+	return requirePassword(mux), nil
 }
 
 // identify admits everyone. A real service would check a session cookie here.

@@ -129,9 +129,12 @@ func setVariable(c core.Container, variable, value string) {
 
 const orders = 12
 
+// shop returns the address of a pod's HTTP API, with the password.
+func (s *podSet) shop(pod int) string { return "test:" + secret + "@" + s.address(pod, "8081") }
+
 func (s *podSet) placeOrders(pod int) {
 	for i := range orders {
-		resp, err := http.Post(fmt.Sprint("http://", s.address(pod, "8081"), "/orders/", i), "", strings.NewReader(`{"Customer":"cy","Seller":"ada","Cents":5}`))
+		resp, err := http.Post(fmt.Sprint("http://", s.shop(pod), "/orders/", i), "", strings.NewReader(`{"Customer":"cy","Seller":"ada","Cents":5}`))
 		must(s.t, err)
 		resp.Body.Close()
 	}
@@ -139,7 +142,7 @@ func (s *podSet) placeOrders(pod int) {
 
 func (s *podSet) checkOrders(pod int) {
 	for i := range orders {
-		must(s.t, request("GET", fmt.Sprint(s.address(pod, "8081"), "/orders/", i, "/history")))
+		must(s.t, request("GET", fmt.Sprint(s.shop(pod), "/orders/", i, "/history")))
 	}
 }
 

@@ -22,6 +22,11 @@ type access struct {
 	cert, key              string // files
 }
 
+// checkListener refuses to serve other machines without a password.
+func (a *access) checkListener(clients string) error {
+	return endpoint.CheckPublic("clients", clients, a.password != "" || a.passwordFile != "", "set -requirepass-file")
+}
+
 // resolve reads the files, so that mistakes are reported at startup.
 func (a *access) resolve() error {
 	if a.password != "" && a.passwordFile != "" {

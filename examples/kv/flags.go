@@ -10,7 +10,7 @@ import (
 // them to its nodes.
 func clientFlags(f *flag.FlagSet, a *access, l *limits) {
 	f.StringVar(&a.password, "requirepass", "", "`password` that clients must provide; visible to anyone who can list this machine's processes")
-	f.StringVar(&a.passwordFile, "requirepass-file", "", "`file` that contains the client password")
+	f.StringVar(&a.passwordFile, "requirepass-file", "", "`file` that contains the client password, which is required unless -clients is a loopback address")
 	f.StringVar(&a.cert, "client-tls-cert", "", "certificate `file`; with -client-tls-key, enables TLS for clients")
 	f.StringVar(&a.key, "client-tls-key", "", "private key `file` for -client-tls-cert")
 	f.IntVar(&l.clients, "maxclients", l.clients, "maximum `number` of connected clients")

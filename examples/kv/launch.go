@@ -141,7 +141,8 @@ func parseLaunch(args []string, w io.Writer) (launchConfig, error) {
 		return cfg, err
 	}
 	cfg.pass = forwardedFlags(f)
-	return cfg, errors.Join(endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients), cfg.limits.check(), cfg.resolve())
+	return cfg, errors.Join(endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients),
+		endpoint.CheckClusterPort(cfg.listen, "", ""), cfg.checkListener(cfg.clients), cfg.limits.check(), cfg.resolve())
 }
 
 // launch runs the nodes until ctx ends or all of them have; again kills what is left.

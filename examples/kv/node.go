@@ -135,6 +135,7 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 
 func (cfg nodeConfig) check() error {
 	faults := []error{endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients)}
+	faults = append(faults, endpoint.CheckClusterPort(cfg.listen, cfg.secrets, cfg.tls.Cert), cfg.access.checkListener(cfg.clients))
 	if cfg.advertise != "" {
 		faults = append(faults, endpoint.Check("advertise", cfg.advertise))
 	}
@@ -367,7 +368,7 @@ func startNode(ctx context.Context, cfg nodeConfig, s *server, services []cluste
 		Meta:           map[string]string{metaID: s.id, metaClients: net.JoinHostPort(s.host, strconv.Itoa(s.port))},
 		TLSFiles:       cfg.tls,
 		JoinSecretFile: cfg.secrets,
-		Plaintext:      true, // a sample: without TLS anyone can read, and without a secret anyone can join
+		Plaintext:      true, // allows -secrets without TLS
 		LeaveTimeout:   leaveTimeout,
 		Services:       append(services, pubsub.Host()),
 		Timing:         timing,

@@ -1,8 +1,8 @@
 # A development node:  docker compose up --build dev
 # Three nodes:         docker compose --profile cluster up --build
 #
-# The three nodes need a secret and a token; see README.md. Ports are published only on the host's
-# loopback address, because neither the shop nor the admin page is encrypted.
+# All need a password, and the three nodes a secret and a token; see README.md. Ports are published only
+# on the host's loopback address, because neither the shop nor the admin page is encrypted.
 
 # In a copy that is its own module, replace these lines with "x-build: &build ."
 x-build: &build
@@ -15,6 +15,7 @@ services:
     profiles: [dev]
     build: *build
     environment:
+      - ORDERS_PASSWORD=${ORDERS_PASSWORD:-}
       - PANDO_DEVELOPMENT=1
       - PANDO_DIR=/data
       - PANDO_HTTP=:8080
@@ -26,6 +27,7 @@ services:
     profiles: [cluster]
     build: *build
     environment:
+      - ORDERS_PASSWORD=${ORDERS_PASSWORD:-}
       - PANDO_SEEDS=node1:7101,node2:7101,node3:7101
       - PANDO_SECRET=${PANDO_SECRET:-}
       - PANDO_TOKEN=${PANDO_TOKEN:-}

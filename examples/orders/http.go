@@ -34,7 +34,7 @@ func routes(via entity.Caller) (http.Handler, error) {
 	mux.Handle("POST /wallets/{id}/transfer", method(via, Transfer))
 	mux.Handle("POST /wallets/{id}/freeze", command(via, Freeze))
 	mux.Handle("GET /reports/{id}", query(via, GetReport))
-	return mux, nil
+	return requirePassword(mux), nil
 }
 
 // step is an entry of an order's history.

@@ -57,7 +57,7 @@ func (n *Node) Check() error {
 	case n.quiet:
 		n.Level.Set(slog.LevelWarn)
 	}
-	err := endpoint.Check("listen", n.Listen)
+	err := errors.Join(endpoint.Check("listen", n.Listen), endpoint.CheckClusterPort(n.Listen, n.JoinSecretFile, n.TLSFiles.Cert))
 	if n.Advertise != "" {
 		err = errors.Join(err, endpoint.Check("advertise", n.Advertise))
 	}
@@ -86,7 +86,7 @@ func (n *Node) Main(w io.Writer, run func(ctx context.Context, again <-chan stru
 
 // Start starts the node.
 func (n *Node) Start(ctx context.Context) (*clusterd.Node, error) {
-	n.Plaintext = true // a sample: without TLS anyone can read, and without a secret anyone can join
+	n.Plaintext = true // allows -secrets without TLS
 	node, err := clusterd.Start(ctx, n.Config)
 	var bind *net.OpError
 	switch {
