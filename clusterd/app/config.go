@@ -71,8 +71,8 @@ type Config struct {
 	// Entities holds the limits of handlers and queues.
 	Entities entity.Config
 	// Embedded configures the embedded backend. Store must be nil. The default of Expect is the number of seeds or
-	// Cluster.Expect, so a cluster without data waits for that many nodes. In production, set KeepMajority, and
-	// after the first start Existing, here or with PANDO_KEEP_MAJORITY=1 and PANDO_EXISTING=1.
+	// Cluster.Expect, so a cluster without data waits for that many nodes. After the first start, you can
+	// forbid a new store with Existing, here or with PANDO_EXISTING=1.
 	Embedded durable.Config
 	// Database configures the PostgreSQL backend.
 	Database postgres.Config

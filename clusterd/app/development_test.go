@@ -112,8 +112,8 @@ func TestEnvironmentsOfTheComposeFile(t *testing.T) {
 		if err != nil || c.mode() != want || c.Dir != "/data" || !c.Admin.Plaintext {
 			t.Errorf("got %+v and error %v, want mode %d with /data and a published admin page", c, err, want)
 		}
-		if safe := want == embeddedMode; c.Embedded.Existing != safe || c.Embedded.KeepMajority != safe {
-			t.Errorf("mode %d: got Existing %t and KeepMajority %t, want %t", want, c.Embedded.Existing, c.Embedded.KeepMajority, safe)
+		if safe := want == embeddedMode; c.Embedded.Existing != safe {
+			t.Errorf("mode %d: got Existing %t, want %t", want, c.Embedded.Existing, safe)
 		}
 	}
 }

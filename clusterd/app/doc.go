@@ -64,9 +64,8 @@
 //
 //	PANDO_ADMIN_PLAINTEXT  Admin.Plaintext
 //	PANDO_EXISTING         Embedded.Existing
-//	PANDO_KEEP_MAJORITY    Embedded.KeepMajority
 //
-// Connect ignores the last two. A node on PostgreSQL or without a store ignores them with a warning.
+// Connect ignores the last one. A node on PostgreSQL or without a store ignores it with a warning.
 //
 // PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds and
 // secrets are separated by commas or white space. White space around a value is ignored. An empty variable

@@ -31,11 +31,10 @@ const (
 	envDevelopment    = "PANDO_DEVELOPMENT"
 	envAdminPlaintext = "PANDO_ADMIN_PLAINTEXT"
 	envExisting       = "PANDO_EXISTING"
-	envKeepMajority   = "PANDO_KEEP_MAJORITY"
 )
 
 var variables = []string{
-	envAddress, envAdmin, envAdminPlaintext, envDevelopment, envDir, envExisting, envHTTP, envKeepMajority, envName,
+	envAddress, envAdmin, envAdminPlaintext, envDevelopment, envDir, envExisting, envHTTP, envName,
 	envPostgres, envPostgres + fileSuffix, envProbes, envSecret, envSecret + fileSuffix, envSeeds, envToken, envToken + fileSuffix,
 }
 

@@ -34,7 +34,7 @@ func TestWrongEnvironmentIsRefused(t *testing.T) {
 		"development on a database": {onPostgres + "PANDO_DEVELOPMENT=1", "PANDO_DEVELOPMENT: combined"},
 		"development is off":        {"PANDO_DEVELOPMENT=0 PANDO_DIR=/data PANDO_HTTP=:80", "PANDO_DIR: PANDO_HTTP: PANDO_DEVELOPMENT=1"},
 		"malformed switches":        {`PANDO_DEVELOPMENT="1" PANDO_ADMIN_PLAINTEXT=no`, "PANDO_DEVELOPMENT: PANDO_ADMIN_PLAINTEXT:"},
-		"malformed store switches":  {onMachines + "PANDO_EXISTING=yes PANDO_KEEP_MAJORITY='1'", "PANDO_EXISTING: PANDO_KEEP_MAJORITY:"},
+		"malformed store switch":    {onMachines + "PANDO_EXISTING=yes", "PANDO_EXISTING:"},
 		"public admin service":      {onMachines + "PANDO_ADMIN=:7080", "PANDO_ADMIN: PANDO_ADMIN_PLAINTEXT=1"},
 		"empty URL":                 {"PANDO_POSTGRES= PANDO_TOKEN=" + token, "PANDO_POSTGRES: empty"},
 		"empty seeds":               {"PANDO_SEEDS=,", "PANDO_SEEDS: empty"},
@@ -115,24 +115,23 @@ func TestLeaveTimeoutFitsTheDrain(t *testing.T) {
 	}
 }
 
-func TestStoreSwitches(t *testing.T) {
-	const existing, keep = "PANDO_EXISTING=1 ", "PANDO_KEEP_MAJORITY=true "
+func TestExistingSwitch(t *testing.T) {
+	const existing = "PANDO_EXISTING=1 "
 	for name, c := range map[string]struct {
-		service        Config
-		env            string
-		client         bool
-		existing, keep bool
-		warnings       int
+		service  Config
+		env      string
+		client   bool
+		existing bool
+		warnings int
 	}{
 		"default":          {service: shop, env: onMachines},
-		"off":              {service: shop, env: onMachines + "PANDO_EXISTING=0 PANDO_KEEP_MAJORITY="},
+		"off":              {service: shop, env: onMachines + "PANDO_EXISTING=0"},
 		"existing":         {service: shop, env: onMachines + existing, existing: true},
-		"keep majority":    {service: shop, env: onMachines + keep, keep: true},
-		"development":      {service: shop, env: existing + keep, existing: true, keep: true},
-		"database":         {service: shop, env: onPostgres + existing + keep, warnings: 2},
+		"development":      {service: shop, env: existing, existing: true},
+		"database":         {service: shop, env: onPostgres + existing, warnings: 1},
 		"database and off": {service: shop, env: onPostgres + "PANDO_EXISTING=0"},
-		"actors":           {service: Config{Name: "chat"}, env: onMachines + existing + keep + "PANDO_DIR=", warnings: 2},
-		"client":           {service: shop, env: onMachines + existing + "PANDO_KEEP_MAJORITY=yes", client: true},
+		"actors":           {service: Config{Name: "chat"}, env: onMachines + existing + "PANDO_DIR=", warnings: 1},
+		"client":           {service: shop, env: onMachines + "PANDO_EXISTING=yes", client: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log strings.Builder
@@ -143,8 +142,8 @@ func TestStoreSwitches(t *testing.T) {
 			}
 			got, err := complete(parseEnvironment(strings.Fields(c.env)))
 			check(t, err)
-			if e := got.Embedded; e.Existing != c.existing || e.KeepMajority != c.keep {
-				t.Errorf("got Existing %t and KeepMajority %t, want %t and %t", e.Existing, e.KeepMajority, c.existing, c.keep)
+			if e := got.Embedded; e.Existing != c.existing {
+				t.Errorf("got Existing %t, want %t", e.Existing, c.existing)
 			}
 			if n := strings.Count(log.String(), "level=WARN"); n != c.warnings {
 				t.Errorf("got %d warnings, want %d: %s", n, c.warnings, &log)

@@ -20,7 +20,7 @@ import (
 const pauseWarning = "8 shards pause"
 
 func talliesKeepingMajority(s store.Store) clusterd.Service {
-	return hostTallies(durable.Config{Store: s, KeepMajority: true})
+	return hostTallies(durable.Config{Store: s})
 }
 
 func hostTallies(cfg durable.Config) clusterd.Service {

@@ -2,7 +2,6 @@ package durable_test
 
 import (
 	"fmt"
-	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -49,7 +48,7 @@ func TestTwoOfThreeDisksSurviveStopsInTurn(t *testing.T) {
 	for name, kinds := range map[string][]durable.AnyKind{"Quorum": nil, "All": {counterAtAll()}} {
 		for _, order := range [][3]int{{1, 2, 3}, {3, 2, 1}, {2, 1, 3}} {
 			t.Run(fmt.Sprint(name, order), func(t *testing.T) {
-				clustertest.Run(t, 3, appHosts(new(disks), 3, durable.Config{KeepMajority: true}, kinds...), func(k *clustertest.Kit) {
+				clustertest.Run(t, 3, appHosts(new(disks), 3, durable.Config{}, kinds...), func(k *clustertest.Kit) {
 					last := order[2]
 					settled(k, 3, 1, 2, 3)
 					bumps(k, last, 20, 1)
@@ -69,52 +68,9 @@ func TestTwoOfThreeDisksSurviveStopsInTurn(t *testing.T) {
 	}
 }
 
-func TestByDefaultTheLastOfThreeNodesServes(t *testing.T) {
-	clustertest.Run(t, 3, appHosts(new(disks), 3, durable.Config{}), func(k *clustertest.Kit) {
-		settled(k, 3, 1, 2, 3)
-		bumps(k, 3, 20, 1)
-		stopWithin(k, 2*time.Second, 1)
-		stopWithin(k, 2*time.Second, 2)
-		wantVoters(k, 3, 1)
-		bumps(k, 3, 20, 2)
-		stopWithin(k, 2*time.Second, 3)
-	})
-}
-
-// This is how to scale in to one node on purpose.
-func TestOneHostWithoutKeepMajorityLetsShardsShrink(t *testing.T) {
-	for stays := 1; stays <= 3; stays++ {
-		d := new(disks)
-		clustertest.Run(t, 3, func(i int) clusterd.Config { return appHosts(d, 3, durable.Config{KeepMajority: i != stays})(i) }, func(k *clustertest.Kit) {
-			settled(k, 3, 1, 2, 3)
-			bumps(k, stays, 20, 1)
-			stopWithin(k, 2*time.Second, stays%3+1)
-			stopWithin(k, 2*time.Second, (stays+1)%3+1)
-			bumps(k, stays, 20, 2)
-		})
-	}
-}
-
-func TestHostWithoutKeepMajorityIsNamed(t *testing.T) {
-	d, log := new(disks), new(warningLog)
-	clustertest.Run(t, 3, func(i int) clusterd.Config {
-		cfg := appHosts(d, 3, durable.Config{KeepMajority: i < 4})(i)
-		cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
-		return cfg
-	}, func(k *clustertest.Kit) {
-		settled(k, 3, 1, 2, 3)
-		k.Add()
-		time.Sleep(5 * time.Minute)
-		const warning = "KeepMajority has no effect"
-		if all, named := log.with(warning), log.with(warning, "member=n4:1"); len(all) != 3 || len(named) != 3 {
-			k.T.Errorf("got %q, want one warning of n4 on each other node", all)
-		}
-	})
-}
-
-func TestKeepMajorityHasNoEffectInMemory(t *testing.T) {
+func TestShardsInMemoryShrinkToOneNode(t *testing.T) {
 	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8, KeepMajority: true}, Counter)}}
+		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, Counter)}}
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 3, 20, 1)
@@ -147,7 +103,7 @@ func TestStopsDoNotWaitForAMajority(t *testing.T) {
 		}, []int{1, 2}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 5, appHosts(new(disks), 5, durable.Config{Replicas: c.replicas, KeepMajority: true}), func(k *clustertest.Kit) {
+			clustertest.Run(t, 5, appHosts(new(disks), 5, durable.Config{Replicas: c.replicas}), func(k *clustertest.Kit) {
 				settled(k, c.replicas, 1, 2, 3, 4, 5)
 				bumps(k, 1, 20, 1)
 				c.before(k)
@@ -167,7 +123,7 @@ func TestStopsDoNotWaitForAMajority(t *testing.T) {
 func TestStopDoesNotWaitForStandbysToTakeOver(t *testing.T) {
 	d := new(disks)
 	clustertest.Run(t, 3, func(i int) clusterd.Config {
-		return appHosts(d, 3, durable.Config{KeepMajority: true, Standby: i == 3})(i)
+		return appHosts(d, 3, durable.Config{Standby: i == 3})(i)
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 3, 20, 1)
@@ -183,7 +139,7 @@ func TestStopDoesNotWaitForStandbysToTakeOver(t *testing.T) {
 
 func TestLeavesAtOnceKeepAllReplicas(t *testing.T) {
 	for _, n := range []int{3, 5} {
-		clustertest.Run(t, n, appHosts(new(disks), n, durable.Config{Replicas: n, KeepMajority: true}), func(k *clustertest.Kit) {
+		clustertest.Run(t, n, appHosts(new(disks), n, durable.Config{Replicas: n}), func(k *clustertest.Kit) {
 			settled(k, n, []int{1, 2, 3, 4, 5}[:n]...)
 			bumps(k, n, 20, 1)
 			var stops sync.WaitGroup

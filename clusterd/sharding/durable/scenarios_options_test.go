@@ -9,18 +9,16 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// This file has the parts of TestRandomizedScenarios that concern KeepMajority and drains.
+// This file has the parts of TestRandomizedScenarios that concern majorities and drains.
 
-func (s *shape) keepsMajority() bool { return s.cfg.KeepMajority && !s.volatile }
-
-// checkVoters requires that no shard has shrunk. The replica of a lost disk may go before its replacement votes.
+// checkVoters requires that no shard on disks has shrunk. The replica of a lost disk may go before its replacement votes.
 func (s *shape) checkVoters() {
 	for _, r := range s.table() {
 		least := s.voters[r.Shard]
 		if s.lostDisk {
 			least = min(least, least/2+1)
 		}
-		if s.keepsMajority() && r.Voters > 0 && r.Voters < least {
+		if !s.volatile && r.Voters > 0 && r.Voters < least {
 			s.T.Errorf("shard %d has shrunk from %d voters: %+v", r.Shard, s.voters[r.Shard], r)
 		}
 		s.voters[r.Shard] = min(max(s.voters[r.Shard], r.Voters), s.cfg.Replicas)
@@ -58,7 +56,7 @@ func (s *shape) stopInTurn() {
 // finishing, and the shard does not shrink then.
 func (s *shape) endPause() {
 	paused := func(r durable.Row) bool { return len(s.holders(r)) <= r.Voters/2 }
-	if !s.keepsMajority() || !s.load.harmed.Load() || !slices.ContainsFunc(s.table(), paused) {
+	if s.volatile || !s.load.harmed.Load() || !slices.ContainsFunc(s.table(), paused) {
 		return
 	}
 	for _, i := range slices.Sorted(maps.Keys(s.stopped)) {

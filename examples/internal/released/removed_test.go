@@ -17,6 +17,8 @@ var removed = []string{
 
 	// The release reads this only to finalize a new store, which now starts finalized.
 	"pando.durable.v1.Charter:8",
+	// The release reads this only to shrink shards.
+	"pando.durable.v1.Census:3",
 	// These carried the snapshots of shards that were not in rows.
 	"pando.groups.v1.Part", "pando.groups.v1.Got", "pando.groups.v1.Item:4", "pando.groups.v1.Item:5",
 	// The messages of package wide read the same bytes.

@@ -1774,8 +1774,7 @@ type Census struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Charter       *Charter               `protobuf:"bytes,1,opt,name=charter,proto3" json:"charter,omitempty"`
 	Order         uint64                 `protobuf:"varint,2,opt,name=order,proto3" json:"order,omitempty"`               // of the newest plan that the host has been told
-	Departed      []uint64               `protobuf:"fixed64,3,rep,packed,name=departed,proto3" json:"departed,omitempty"` // stores with replicas that the host has seen leave, or be replaced
-	Replaced      []uint64               `protobuf:"fixed64,4,rep,packed,name=replaced,proto3" json:"replaced,omitempty"` // those of the departed stores at whose address it has seen another store
+	Replaced      []uint64               `protobuf:"fixed64,4,rep,packed,name=replaced,proto3" json:"replaced,omitempty"` // stores with replicas at whose address the host has seen another store
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1822,13 +1821,6 @@ func (x *Census) GetOrder() uint64 {
 		return x.Order
 	}
 	return 0
-}
-
-func (x *Census) GetDeparted() []uint64 {
-	if x != nil {
-		return x.Departed
-	}
-	return nil
 }
 
 func (x *Census) GetReplaced() []uint64 {
@@ -2457,12 +2449,11 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04body\"5\n" +
 	"\aExpress\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x16\n" +
-	"\x06packet\x18\x02 \x01(\fR\x06packet\"\x8b\x01\n" +
+	"\x06packet\x18\x02 \x01(\fR\x06packet\"u\n" +
 	"\x06Census\x123\n" +
 	"\acharter\x18\x01 \x01(\v2\x19.pando.durable.v1.CharterR\acharter\x12\x14\n" +
 	"\x05order\x18\x02 \x01(\x04R\x05order\x12\x1a\n" +
-	"\bdeparted\x18\x03 \x03(\x06R\bdeparted\x12\x1a\n" +
-	"\breplaced\x18\x04 \x03(\x06R\breplaced\"\x87\x01\n" +
+	"\breplaced\x18\x04 \x03(\x06R\breplacedJ\x04\b\x03\x10\x04\"\x87\x01\n" +
 	"\x04Rows\x12)\n" +
 	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\x12+\n" +
 	"\x05newer\x18\x02 \x03(\v2\x15.pando.durable.v1.RowR\x05newer\x12'\n" +

@@ -259,10 +259,10 @@ func (s *scenario) hasReplica(node int, r durable.Row) bool {
 	return r.Primary == s.Address(node) || slices.Contains(r.Replicas, s.Address(node))
 }
 
-// checkVoters requires that no shard has shrunk despite KeepMajority.
+// checkVoters requires that no shard has shrunk.
 func (s *scenario) checkVoters(node int) {
 	for _, r := range s.table(node) {
-		if s.keepMajority && r.Voters > 0 && r.Voters < replicas {
+		if r.Voters > 0 && r.Voters < replicas {
 			s.T.Errorf("%s a shard has shrunk: %+v", timestamp(), r)
 		}
 	}

@@ -67,12 +67,12 @@ var shortKeyBank = bank.NewProgram(entity.KeyTTL(5*time.Second), entity.KeepHist
 
 // TestRandomizedScenarios makes transfers, and creates, lists and deletes cards, from three or four nodes and a
 // client. Each seed has brief faults that overlap, one fault of the application, and one fault that lasts. Some
-// also have drains, a backup, or the settings Existing and KeepMajority. Besides the audit, these rules must hold:
+// also have drains, a backup, or the setting Existing. Besides the audit, these rules must hold:
 //
 //   - A listing may fail, but never lacks an acknowledged entity or has a deleted one.
 //   - While a fault of one node lasts, calls through the others succeed. On full disks, reads and deletions do.
 //   - Elections end while that fault lasts, and there are none at rest.
-//   - A drain ends, and the node's disk is not needed afterwards. With KeepMajority no shard shrinks.
+//   - A drain ends, and the node's disk is not needed afterwards. No shard shrinks.
 //   - After the last fault, all work completes within a bound.
 //   - A restored backup passes the audit too, with all that was acknowledged before the backup began.
 func TestRandomizedScenarios(t *testing.T) {
@@ -87,7 +87,7 @@ func TestRandomizedScenarios(t *testing.T) {
 // traits are the choices that hold for a whole scenario.
 type traits struct {
 	nodes, shards, briefFaults int
-	existing, keepMajority     bool
+	existing                   bool
 	views                      bool // the stores are store.Viewers
 	drains, restores           bool
 }
@@ -125,7 +125,7 @@ func newScenario(seed uint64) *scenario {
 	s := &scenario{rnd: rnd, applicationFault: applicationFaults[seed%uint64(len(applicationFaults))]}
 	s.traits = traits{
 		nodes: replicas + rnd.IntN(2), briefFaults: 1 + rnd.IntN(5),
-		existing: oneIn(2), keepMajority: oneIn(2), views: !oneIn(3), drains: oneIn(2), restores: oneIn(2),
+		existing: oneIn(2), views: !oneIn(3), drains: oneIn(2), restores: oneIn(2),
 		shards: 1 + rnd.IntN(2),
 	}
 	s.systems, s.agents = make([]atomic.Pointer[actor.System], s.nodes+1), make([]*backup.Agent, s.nodes+1)
@@ -140,7 +140,7 @@ func (s *scenario) configure(i int) clusterd.Config {
 	s.disks[i] = faultydisk.New(s.disks[i].Memory) // a node does not start on a failing disk
 	settings := durable.Config{
 		Store: s.disks[i], Shards: s.shards, Expect: s.nodes, Rebuild: shortRebuild,
-		KeepMajority: s.keepMajority, Existing: s.existing && s.Kit != nil, // not in the first start
+		Existing: s.existing && s.Kit != nil, // not in the first start
 	}
 	if s.views {
 		settings.Store = faultydisk.Viewer{Disk: s.disks[i]}

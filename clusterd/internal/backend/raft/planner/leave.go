@@ -36,7 +36,7 @@ func (l leave) advance(now time.Time, s Situation, able map[slots.Node]bool, rep
 	}
 	overdue := false
 	for _, h := range leavers {
-		l.handOff = l.handOff || replace || s.dependsOn(nodeOf(h.ID), able)
+		l.handOff = l.handOff || replace || h.Volatile || s.dependsOn(nodeOf(h.ID), able)
 		overdue = overdue || now.Sub(l.since) >= h.LeaveTime/3
 	}
 	l.awaitsCopies = l.handOff && !overdue
