@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // These errors report why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
@@ -83,7 +85,7 @@ type AskError struct {
 }
 
 // Error implements error.
-func (e *AskError) Error() string { return fmt.Sprintf("ask %s: %v", e.Ref, e.Err) }
+func (e *AskError) Error() string { return throttle.Shorten(fmt.Sprintf("ask %s: %v", e.Ref, e.Err)) }
 
 // Unwrap returns Err.
 func (e *AskError) Unwrap() error { return e.Err }
@@ -125,7 +127,9 @@ type SpawnError struct {
 }
 
 // Error implements error.
-func (e *SpawnError) Error() string { return fmt.Sprintf("spawn %q: %v", e.Name, e.Err) }
+func (e *SpawnError) Error() string {
+	return throttle.Shorten(fmt.Sprintf("spawn %q: %v", e.Name, e.Err))
+}
 
 // Unwrap returns Err.
 func (e *SpawnError) Unwrap() error { return e.Err }

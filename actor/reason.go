@@ -9,6 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor/internal/actorpb"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // reasons maps the reasons on the wire to sentinels, in the order in which they are tried.
@@ -58,12 +59,8 @@ func behaviorFailure(asker *pa.PID, err error) *actorpb.Failure {
 	return out
 }
 
-// maxFailureText is the length in bytes to which a failure's text is cut if it cannot be sent
-// whole.
-const maxFailureText = 1024
-
 // reportLostAnswer tells an asker that its answer cannot be delivered. If the answer is a
-// failure, it is sent again with a truncated text. The result is then true, since nothing is
+// failure, it is sent again with a shortened text. The result is then true, since nothing is
 // lost.
 func (s *System) reportLostAnswer(to *pa.PID, answer any, reason error) bool {
 	if !isAsker(to) || !errors.Is(reason, ErrNotPortable) && !errors.Is(reason, ErrMailboxFull) {
@@ -73,17 +70,12 @@ func (s *System) reportLostAnswer(to *pa.PID, answer any, reason error) bool {
 	if !failed {
 		f = refusal(fmt.Errorf("%w: %w", ErrAnswerLost, reason))
 	}
-	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: truncateText(f.Code), Text: truncateText(f.Text)}
+	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: throttle.Shorten(f.Code), Text: throttle.Shorten(f.Text)}
 	if failed && short.Code == f.Code && short.Text == f.Text {
 		return false // it was tried
 	}
 	s.send(s.localizeAsker(to), short)
 	return failed
-}
-
-// truncateText cuts text to maxFailureText and makes it valid UTF-8, so that any node accepts it.
-func truncateText(text string) string {
-	return strings.ToValidUTF8(text[:min(len(text), maxFailureText)], "\uFFFD")
 }
 
 // asError is the inverse of refusal and behaviorFailure.

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 const scheme = "pando://"
@@ -39,6 +41,9 @@ func escape(to *strings.Builder, s string) {
 func (s *System) format(pid *pa.PID) string {
 	if pid == nil {
 		return ""
+	}
+	if pid.Address == EntityAddress && len(pid.Id) > maxText { // it names no entity, and is only reported
+		pid = pa.NewPID(EntityAddress, throttle.Shorten(pid.Id))
 	}
 	var b strings.Builder
 	b.Grow(len(scheme) + len(s.name) + len(pid.Address) + len(pid.Id) + 4)

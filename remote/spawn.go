@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // These are the values of Spawned.Code.
@@ -113,7 +114,7 @@ func (c *inbound) handleSpawn(body []byte) error {
 	c.ack.countPost()
 	if a := c.r.checkSpawnName(m.Name); a != nil {
 		c.r.count.notExposed.Add(1)
-		c.r.warn(a.Code, "spawn refused", "from", c.p.address, "kind", clip(m.Kind), "name", clip(m.Name))
+		c.r.warn(a.Code, "spawn refused", "from", c.p.address, "kind", m.Kind, "name", m.Name)
 		return c.sendSpawned(m.Id, a)
 	}
 	if !c.p.acquireSpawnToken() {
@@ -201,7 +202,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 		if v := recover(); v != nil {
 			r.count.panics.Add(1)
 			r.log.Error("panic while starting an actor", "kind", m.Kind, "panic", v, "stack", string(debug.Stack()))
-			a = &remotepb.Spawned{Code: spawnFailure, Failure: FailurePanic, Text: clip(fmt.Sprint(v))}
+			a = &remotepb.Spawned{Code: spawnFailure, Failure: FailurePanic, Text: throttle.Shorten(fmt.Sprint(v))}
 		}
 	}()
 	pid, err := r.sys.SpawnKind(m.Kind, m.ActorId, m.Name)
@@ -214,10 +215,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 		}
 	}
 	if failure, ok := errors.AsType[*actor.Failure](err); ok {
-		return &remotepb.Spawned{Code: spawnFailure, Failure: clip(failure.Code), Text: clip(failure.Text)}
+		return &remotepb.Spawned{Code: spawnFailure, Failure: throttle.Shorten(failure.Code), Text: throttle.Shorten(failure.Text)}
 	}
-	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: clip(err.Error())}
+	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: throttle.Shorten(err.Error())}
 }
-
-// clip shortens a text for an operator and makes it valid UTF-8, so that any node accepts it.
-func clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), 2048)], "\uFFFD") }

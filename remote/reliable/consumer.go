@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/reliable/internal/flow"
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Handler processes a consumer's messages. It may implement actor.Starter[any], actor.Stopper[any]
@@ -291,7 +292,7 @@ func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
 func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
 	b.refused++
 	if b.refused&(b.refused-1) == 0 {
-		c.Log().Warn("reliable consumer rejected a message", "producer", clip(producer), "reason", reason, "count", b.refused)
+		c.Log().Warn("reliable consumer rejected a message", "producer", throttle.Shorten(producer), "reason", reason, "count", b.refused)
 	}
 }
 
@@ -367,6 +368,3 @@ func (b *consumer[M]) Terminated(c *actor.Context[any], who actor.Gone) error {
 	}
 	return nil
 }
-
-// clip truncates a string from the network for logging.
-func clip(s string) string { return s[:min(len(s), maxText)] }

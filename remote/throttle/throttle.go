@@ -9,7 +9,7 @@
 // Comparison ignores the port of a net.Addr, durations, and counts such as "count" or "shards",
 // since these vary while one problem lasts. Lower levels always pass, since they record state changes.
 //
-// A blocked log delays callers by at most [WriteTimeout].
+// Long attributes are shortened; see [Shorten]. A blocked log delays callers by at most [WriteTimeout].
 //
 // There is nothing to close. A Logger may be used from several
 // goroutines, and its memory is bounded whatever is logged.
@@ -52,7 +52,7 @@ type handler struct {
 
 // Handle implements slog.Handler.
 func (h *handler) Handle(ctx context.Context, r slog.Record) error {
-	r = r.Clone() // the record may be buffered or modified
+	r = shortenRecord(r) // a copy, since the record may be buffered or modified
 	if r.Level >= slog.LevelWarn {
 		t, line := fingerprint(r, h.attrsHash)
 		ok, left := h.limiter.admit(t, line, r.Time)

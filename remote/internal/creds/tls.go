@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Pair holds the TLS configurations for accepting and for dialing.
@@ -117,11 +118,8 @@ func namesOf(leaf *x509.Certificate) string {
 	if len(names) > 8 {
 		names, more = names[:8], ", …"
 	}
-	return clip(strings.Join(names, ", ") + more)
+	return throttle.Shorten(strings.Join(names, ", ") + more)
 }
-
-// clip shortens a text for an operator and makes it valid UTF-8, so that any node accepts it.
-func clip(s string) string { return strings.ToValidUTF8(s[:min(len(s), 2048)], "\uFFFD") }
 
 // load parses the contents of the files.
 func (f Files) load(self string, content [][]byte) (*Pair, error) {

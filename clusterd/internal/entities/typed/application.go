@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Application is the typed kinds of one node, with their handlers. entity.Config describes the limits.
@@ -216,10 +217,8 @@ func OK(result []byte) *durablepb.Outcome {
 
 // Errorf returns an unsuccessful outcome. Its text is cut to a size and form that can be stored.
 func Errorf(status durablepb.Outcome_Status, format string, args ...any) *durablepb.Outcome {
-	const maxText = 2 << 10
-	text := fmt.Sprintf(format, args...)
-	text = strings.ReplaceAll(text[:min(len(text), maxText)], "\x00", "\uFFFD")
-	return &durablepb.Outcome{Status: status, Text: strings.Clone(strings.ToValidUTF8(text, "\uFFFD"))}
+	text := throttle.Shorten(fmt.Sprintf(format, args...))
+	return &durablepb.Outcome{Status: status, Text: strings.ReplaceAll(text, "\x00", "\uFFFD")}
 }
 
 // Failed returns the outcome of a handler that has failed.
