@@ -74,14 +74,14 @@ func (p *pendingWork) addReplier(r *replier) {
 	}
 }
 
-// owesReply reports whether an ask waits for a callback.
-func (p *pendingWork) owesReply() bool {
-	for _, w := range p.byAsk { // order: any of them is enough
+// owedReplies returns how many asks wait for a callback.
+func (p *pendingWork) owedReplies() (n int) {
+	for _, w := range p.byAsk { // order: a sum
 		if w.replier != nil && !w.replier.done.Load() {
-			return true
+			n++
 		}
 	}
-	return false
+	return n
 }
 
 // finishCallback is called when a callback and the handler of its result have succeeded, or the actor

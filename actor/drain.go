@@ -3,6 +3,7 @@ package actor
 import (
 	"context"
 	"errors"
+	"math"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -14,8 +15,8 @@ import (
 // each step it repeats the request to itself, behind the results that have arrived.
 
 const (
-	// drainTimeout bounds the wait for callbacks, since background work may run until it is canceled. It
-	// also bounds an entity's wait for its children, and is half of the default time for a leave.
+	// drainTimeout bounds a wait for callbacks without progress, since background work may run until it is
+	// canceled. It also bounds an entity's wait for its children, and is half of the default time for a leave.
 	drainTimeout = 5 * time.Second
 	// drainCheckInterval is how often an entity checks that its children may continue.
 	drainCheckInterval = 100 * time.Millisecond
@@ -26,6 +27,7 @@ var errUnfinished = errors.New("actor: stopped, but it or a descendant has left 
 // drain is the state of a graceful stop that has to wait.
 type drain struct {
 	deadline time.Time
+	owed     int                     // the fewest messages and asks that have waited for callbacks
 	timer    *time.Timer             // posts drainCheck
 	repeated bool                    // the repeated stop request is in the mailbox
 	children map[*pa.PID]*stopWaiter // those that were asked to stop; nil during the wait for callbacks
@@ -56,22 +58,28 @@ func (c *core) postponeStop() bool {
 	}
 	d := c.x.drain
 	d.repeated = false
-	if d.children == nil && c.awaitsCallbacks() && time.Now().Before(d.deadline) {
-		return true
+	if d.children == nil && c.awaitsCallbacks() {
+		if owed := c.stash.len() + c.x.pending.owedReplies(); owed < d.owed {
+			d.owed, d.deadline = owed, time.Now().Add(drainTimeout)
+			d.timer.Reset(drainTimeout)
+		}
+		if time.Now().Before(d.deadline) {
+			return true
+		}
 	}
 	c.drainChildren()
 	return !c.x.children.Empty()
 }
 
 func (c *core) beginDrain(firstCheck time.Duration) {
-	c.x.drain = &drain{deadline: time.Now().Add(drainTimeout)}
+	c.x.drain = &drain{deadline: time.Now().Add(drainTimeout), owed: math.MaxInt}
 	c.x.drain.timer = time.AfterFunc(firstCheck, func() { c.postSystem(drainCheck{}) })
 }
 
 // awaitsCallbacks reports whether a callback or timer may yet unstash messages or answer an ask.
 func (c *core) awaitsCallbacks() bool {
 	p := &c.x.pending
-	return c.stash.hasMessages() && (p.callbacks > 0 || c.x.timers != nil) || p.owesReply()
+	return c.stash.hasMessages() && (p.callbacks > 0 || c.x.timers != nil) || p.owedReplies() > 0
 }
 
 // drainChildren passes the stop request on to the children that do not have it yet.
@@ -178,7 +186,7 @@ func (c *core) noteDropped(msg any) {
 
 // endDrain records whether the actor or one of its children leaves work unfinished.
 func (c *core) endDrain() {
-	unfinished := c.stash.hasMessages() || c.x != nil && c.x.pending.owesReply()
+	unfinished := c.stash.hasMessages() || c.x != nil && c.x.pending.owedReplies() > 0
 	if c.isDraining() {
 		c.x.drain.timer.Stop()
 		for _, t := range c.x.drain.children { // order: any of them is enough

@@ -47,6 +47,29 @@ func loadingFor(d time.Duration, next func() actor.Behavior[int]) func() actor.B
 	})
 }
 
+// oneAtATime prepares each message with a second of background work, and stashes the others meanwhile.
+func oneAtATime(next func() actor.Behavior[int]) func() actor.Behavior[int] {
+	return func() actor.Behavior[int] {
+		var busy, ready bool
+		b := next()
+		return actor.Func(func(c *actor.Context[int], n int) error {
+			if ready {
+				ready = false
+				return b.Receive(c, n)
+			}
+			if !busy {
+				busy = true
+				actor.Go(c, sleepFor(time.Second), func(int, error) int {
+					busy, ready = false, true
+					c.Unstash()
+					return c.None()
+				})
+			}
+			return c.Stash()
+		})()
+	}
+}
+
 func sleepFor(d time.Duration) func(context.Context) (int, error) {
 	return func(ctx context.Context) (int, error) {
 		select {
@@ -77,6 +100,7 @@ func TestStopFinishesQueuedWorkOrFails(t *testing.T) {
 		"stash":                  {func(b constructor) constructor { return loadingFor(time.Second, b) }, true},
 		"stash, then child":      {func(b constructor) constructor { return loadingFor(time.Second, forwardingTo(t, b)) }, true},
 		"stash of a child":       {func(b constructor) constructor { return forwardingTo(t, loadingFor(time.Second, b)) }, true},
+		"stash, one at a time":   {oneAtATime, true},
 		"endless load":           {func(b constructor) constructor { return loadingFor(time.Hour, b) }, false},
 		"never unstashed":        {func(constructor) constructor { return stashing }, false},
 		"child never unstashes":  {func(constructor) constructor { return forwardingTo(t, stashing) }, false},

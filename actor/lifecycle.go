@@ -211,6 +211,10 @@ func (c *core) cleanUp() {
 // notifyTerminated notifies watchers, callers of Stop and the parent. A parent that watches is
 // notified once.
 func (c *core) notifyTerminated(x *extra) {
+	unfinished := c.stopWaiters != nil && c.stopWaiters.unfinished
+	if unfinished {
+		c.reportUnfinished()
+	}
 	var ended pa.SystemMessage
 	tell := func(pid *pa.PID) {
 		if ended == nil {
@@ -224,7 +228,6 @@ func (c *core) notifyTerminated(x *extra) {
 		}
 		x.watchers.ForEach(func(_ int, pid *pa.PID) { tell(pid) })
 	}
-	unfinished := c.stopWaiters != nil && c.stopWaiters.unfinished
 	for t := c.stopWaiters; t != nil; t = t.next {
 		t.unfinished = unfinished
 		close(t.done)

@@ -21,7 +21,7 @@ type stash struct {
 
 // add stashes the current message with its asker.
 func (s *stash) add(c *core) error {
-	if len(s.stashed)+len(s.replay) >= maxStash {
+	if s.len() >= maxStash {
 		return ErrStashFull
 	}
 	seq := s.currentSeq
@@ -74,7 +74,14 @@ func (s *stash) deadLetter(c *core) {
 	s.stashed, s.replay = nil, nil
 }
 
-func (s *stash) hasMessages() bool { return s != nil && len(s.stashed)+len(s.replay) > 0 }
+func (s *stash) len() int {
+	if s == nil {
+		return 0
+	}
+	return len(s.stashed) + len(s.replay)
+}
+
+func (s *stash) hasMessages() bool { return s.len() > 0 }
 
 // errNoMessage is returned when there is no current message that Receive could handle later.
 var errNoMessage = errors.New("actor: no current message to stash")

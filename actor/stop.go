@@ -4,8 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor/internal/actorpb"
 )
 
 // Stop lets an actor handle its queued messages, then stops it and waits until it has stopped. A
@@ -15,10 +18,10 @@ import (
 // on another node, Stop returns [ErrRejoined]; call it again.
 //
 // The actor refuses later messages, including those of its children. If it has stashed messages, or
-// asks that wait for [Go] or [AskThen], it runs its callbacks and timers for up to five seconds. Then
-// its children stop in the same way, all at once. For an actor on this node, Stop returns an error if
-// it or a descendant leaves such work or queued messages unfinished. An untyped actor stops its
-// children immediately, as in protoactor.
+// asks that wait for [Go] or [AskThen], it runs its callbacks and timers until five seconds pass in
+// which none of those is finished. Then its children stop in the same way, all at once. Stop returns an
+// error if the actor or a descendant leaves such work or queued messages unfinished. An untyped actor
+// stops its children immediately, as in protoactor.
 //
 // An actor releases its address before its Stopped runs. From then on Stop waits only if given the
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
@@ -54,7 +57,7 @@ func Stop(ctx context.Context, who Addressable) error {
 	if c := sys.coreOf(pid); c != nil {
 		return stopError(sys, c.self, c.stopAndWait(ctx))
 	}
-	err := sys.waitTerminated(ctx, pid, func() { sys.send(pid, poisonMessage) })
+	err := sys.waitTerminated(ctx, pid, func(self *pa.PID) { sys.send(pid, wrapEnvelope(poisonMessage, self, nil)) })
 	return stopError(sys, func() *pa.PID { return pid }, err)
 }
 
@@ -71,10 +74,26 @@ type stopWaiter struct {
 	untilPrune int             // how many more are added before the list is pruned
 	ctx        context.Context // the caller has given up when this is done
 	done       chan struct{}   // closed at the actor's end
+	remote     *pa.PID         // the terminationWaiter of a caller on another node, or nil
 
 	// The first waiter of the list keeps these for all. A caller may read unfinished once done is closed.
 	reached    bool // the stop request has left the mailbox, so the remaining messages came later
 	unfinished bool // work from before the request was dropped
+}
+
+// isRemoteStop reports whether a message from another node comes from [Stop].
+func isRemoteStop(from *pa.PID, msg any) bool {
+	_, ok := msg.(*pa.PoisonPill)
+	return ok && from != nil
+}
+
+// reportUnfinished tells the callers of Stop on other nodes that work was dropped. It precedes Terminated.
+func (c *core) reportUnfinished() {
+	for t := c.stopWaiters; t != nil; t = t.next {
+		if t.remote != nil {
+			c.sys.send(t.remote, behaviorFailure(nil, errUnfinished))
+		}
+	}
 }
 
 // addStopWaiter also prunes the waiters that have given up, whenever the list has doubled.
@@ -161,16 +180,19 @@ func (c *core) awaitTermination(ctx context.Context, orders ...any) error {
 }
 
 // waitTerminated watches pid, does what should make it stop, and waits.
-func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) error {
+func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func(self *pa.PID)) error {
 	w, uid := &terminationWaiter{done: make(chan *pa.Terminated, 1)}, s.UID()
 	self, _ := s.proto.ProcessRegistry.Add(w, s.nextAnonymousID())
 	defer s.proto.ProcessRegistry.Remove(self)
 	s.sendSystem(pid, &pa.Watch{Watcher: self})
-	stop()
+	stop(self)
 	select {
 	case t := <-w.done:
 		if s.endedByRejoin(t, uid) {
 			return ErrRejoined
+		}
+		if w.unfinished.Load() {
+			return errUnfinished
 		}
 		return nil
 	case <-ctx.Done():
@@ -180,10 +202,17 @@ func (s *System) waitTerminated(ctx context.Context, pid *pa.PID, stop func()) e
 }
 
 // terminationWaiter is a process that waits for one Terminated.
-type terminationWaiter struct{ done chan *pa.Terminated }
+type terminationWaiter struct {
+	done       chan *pa.Terminated
+	unfinished atomic.Bool
+}
 
-// SendUserMessage ignores what no one should send here.
-func (w *terminationWaiter) SendUserMessage(*pa.PID, any) {}
+// SendUserMessage takes the report of [core.reportUnfinished].
+func (w *terminationWaiter) SendUserMessage(_ *pa.PID, msg any) {
+	if f, ok := pa.UnwrapEnvelopeMessage(msg).(*actorpb.Failure); ok && f.GetReason() == actorpb.Reason_REASON_FAILED {
+		w.unfinished.Store(true)
+	}
+}
 
 // SendSystemMessage signals done on Terminated.
 func (w *terminationWaiter) SendSystemMessage(_ *pa.PID, msg any) {

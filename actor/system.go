@@ -215,7 +215,7 @@ func (s *System) stopRemaining(ctx context.Context) error {
 			return nil
 		}
 		for _, pid := range left {
-			if err := s.waitTerminated(ctx, pid, func() { s.sendSystem(pid, stopMessage) }); err != nil {
+			if err := s.waitTerminated(ctx, pid, func(*pa.PID) { s.sendSystem(pid, stopMessage) }); err != nil {
 				return err
 			}
 		}

@@ -17,7 +17,7 @@ import (
 // includes work started by the callback or by the handler of its result, and a stop or restart that
 // their failure causes. Other asks, and stashed or forwarded ones, are not affected.
 //
-// [Stop] waits up to five seconds for work that such an ask or a stashed message depends on. Otherwise
+// [Stop] waits for work that such an ask or a stashed message depends on, as long as that progresses. Otherwise
 // a stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
 // its own work and that of its children, before it starts on the other node.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
