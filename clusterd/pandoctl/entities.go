@@ -15,7 +15,7 @@ import (
 func entityCommands() []command {
 	return []command{{
 		name:    "hot",
-		about:   "list the busiest and slowest entities, and the deepest queues",
+		about:   "list the entities with the most calls, the most time and the longest calls, and the deepest queues",
 		details: "Calls are those of the last 30 to 60 seconds. Above 1,000 calls per second and method, they are estimated from a sample.",
 		run:     query("/entities", printHot),
 	}, {
@@ -80,6 +80,9 @@ func printHot(w io.Writer, a inspect.Activity) {
 	})
 	printSection(w, a.Busiest, "BUSIEST\tCALLS/S\tMEAN\tNODE", func(e inspect.Busy) {
 		row(w, e.Name(), fmt.Sprintf("%.2f", e.Rate), formatSeconds(e.Mean), e.Node)
+	})
+	printSection(w, a.Costliest, "MOST TIME\tIN HANDLERS\tNODE", func(e inspect.Costly) {
+		row(w, e.Name(), fmt.Sprintf("%.1f%%", 100*e.Share), e.Node)
 	})
 	printSection(w, a.Slowest, "SLOWEST\tLONGEST\tMETHOD\tNODE", func(e inspect.Slow) {
 		row(w, e.Name(), formatSeconds(e.Seconds), e.Method, e.Node)

@@ -216,7 +216,7 @@ func TestHotEntitiesAndMethods(t *testing.T) {
 		s.send("tired", "slow", 1)
 		s.send("broken", "panic", 1)
 		s.send("broken", "refuse", 1)
-		s.expect("hot", 0, `BUSIEST.*\n(\S+/hot .*\n){3}`, `SLOWEST.*\n(\S+/tired +250ms .*\n){3}`)
+		s.expect("hot", 0, `BUSIEST.*\n(\S+/hot .*\n){3}`, `MOST TIME.*\n(\S+/tired +[\d.]+% .*\n){3}`, `SLOWEST.*\n(\S+/tired +250ms .*\n){3}`)
 		s.expect("methods", 0, `cart +google.protobuf.StringValue +43 +\S+ +0 +2 .* 250ms`,
 			`wallet +google.protobuf.StringValue +43 +\S+ +1 +1 .* 250ms`, `order +set +43 +\S+ +1 +1 .* 250ms`)
 

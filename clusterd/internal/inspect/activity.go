@@ -11,12 +11,13 @@ import (
 // Activity is the response to GET /entities. Its calls are those of the last 30 to 60 seconds.
 type Activity struct {
 	Backlog
-	Busiest []Busy    `json:"busiest"`
-	Slowest []Slow    `json:"slowest"`
-	Methods []Method  `json:"methods"` // sorted by kind and method
-	Overdue Overdue   `json:"overdue"`
-	Failing Overdue   `json:"failing"` // work that has failed, but is not overdue yet
-	Missing []Missing `json:"missing,omitempty"`
+	Busiest   []Busy    `json:"busiest"`
+	Costliest []Costly  `json:"costliest"`
+	Slowest   []Slow    `json:"slowest"`
+	Methods   []Method  `json:"methods"` // sorted by kind and method
+	Overdue   Overdue   `json:"overdue"`
+	Failing   Overdue   `json:"failing"` // work that has failed, but is not overdue yet
+	Missing   []Missing `json:"missing,omitempty"`
 }
 
 // Missing is a member whose part of a response is missing.
@@ -32,6 +33,12 @@ type Busy struct {
 	Mean float64 `json:"mean_seconds"`
 }
 
+// Costly is an entity whose calls take much time in total.
+type Costly struct {
+	Ref
+	Share float64 `json:"seconds_per_second"`
+}
+
 // Slow is the longest finished call of an entity.
 type Slow struct {
 	Ref
@@ -39,8 +46,9 @@ type Slow struct {
 	Seconds float64 `json:"seconds"`
 }
 
-func (b Busy) score() float64 { return b.Rate }
-func (s Slow) score() float64 { return s.Seconds }
+func (b Busy) score() float64   { return b.Rate }
+func (c Costly) score() float64 { return c.Share }
+func (s Slow) score() float64   { return s.Seconds }
 
 // Method describes the calls of a method, or the messages of one type.
 type Method struct {
@@ -61,6 +69,7 @@ func (a *Activity) Merge(other Activity) {
 		rate := high.Rate + low.Rate
 		return Busy{high.Ref, rate, (high.Mean*high.Rate + low.Mean*low.Rate) / rate}
 	})
+	a.Costliest = rankOnce(a.Costliest, other.Costliest, func(high, low Costly) Costly { return Costly{high.Ref, high.Share + low.Share} })
 	a.Slowest = rankOnce(a.Slowest, other.Slowest, func(high, _ Slow) Slow { return high })
 	if a.Methods == nil {
 		a.Methods = []Method{}

@@ -46,6 +46,24 @@ func TestRankingAmongAMillionEntities(t *testing.T) {
 	}
 }
 
+// The entity has neither many calls nor the longest one.
+func TestRankingByTotalTime(t *testing.T) {
+	var r ranking
+	tick := New("n1").Kind("match").Method("tick")
+	for i := range 100_000 {
+		r.add(0, entry{method: tick, id: strconv.Itoa(i % 2000), calls: 1, took: 100 * time.Microsecond})
+		if i%10_000 == 0 {
+			r.add(0, entry{method: tick, id: "heavy", calls: 1, took: 70 * time.Millisecond})
+			r.add(0, entry{method: tick, id: "stalled" + strconv.Itoa(i), calls: 1, took: 200 * time.Millisecond})
+		}
+	}
+	var top inspect.Activity
+	top.Merge(r.read(0))
+	if got := top.Costliest[0]; got.ID != "heavy" || got.Share < 0.6 || got.Share > 0.71 {
+		t.Errorf("got %+v, want heavy with 0.7 s", top.Costliest[:2])
+	}
+}
+
 func TestSamplingIsUnbiasedAndEndsWithTheBurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		k := New("n1").Kind("cart")

@@ -1,7 +1,6 @@
 package meter
 
 import (
-	"slices"
 	"sync"
 	"time"
 
@@ -10,9 +9,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// ranking finds the busiest and the slowest entities in fixed memory. Entities are hashed into buckets,
+// ranking finds the busiest, the costliest and the slowest entities in fixed memory. Entities are hashed into buckets,
 // each of which runs the Space-Saving algorithm (Metwally, Agrawal and El Abbadi, 2005). An entity with
-// more than 1/ways of its bucket's calls is always in the bucket.
+// more than 1/ways of its bucket's calls, or of their time, is always in the bucket.
 type ranking [64]struct {
 	mu sync.Mutex
 	window[bucket]
@@ -21,7 +20,7 @@ type ranking [64]struct {
 // ways is the maximum length of a table.
 const ways = 8
 
-type bucket struct{ busy, slow table }
+type bucket struct{ busy, costly, slow table }
 
 type table []entry
 
@@ -30,7 +29,7 @@ type entry struct {
 	id     string
 	score  uint64        // the entry with the lowest is evicted
 	calls  uint64        // since the entity entered the table
-	took   time.Duration // the sum in a busy table, and the maximum in a slow one
+	took   time.Duration // the maximum in a slow table, and otherwise the sum
 }
 
 func (e *entry) ref() inspect.Ref {
@@ -55,23 +54,33 @@ func (t *table) find(call entry) (e *entry, found bool) {
 	return e, false
 }
 
+// count adds a call, and raises the score of its entity.
+func (t *table) count(call entry, score uint64) {
+	e, found := t.find(call)
+	if !found {
+		*e = entry{method: call.method, id: call.id, score: e.score}
+		call.calls = 1 // one sample among many entities is evidence of only one call
+	}
+	e.score += score
+	e.calls += call.calls
+	e.took += call.took * time.Duration(call.calls)
+}
+
+// addTo adds the table's entries to sums.
+func (t table) addTo(sums map[inspect.Ref]entry) {
+	for _, e := range t {
+		sum := sums[e.ref()]
+		sums[e.ref()] = entry{calls: sum.calls + e.calls, took: sum.took + e.took}
+	}
+}
+
 func (r *ranking) add(now time.Duration, call entry) {
 	w := &r[xxhash.Sum64String(call.id)%uint64(len(r))]
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	b := w.advance(now)
-
-	e, found := b.busy.find(call)
-	if !found {
-		*e = entry{method: call.method, id: call.id, score: e.score}
-	}
-	e.score += call.calls
-	if !found { // one sample among many entities is evidence of only one call
-		call.calls = 1
-	}
-	e.calls += call.calls
-	e.took += call.took * time.Duration(call.calls)
-
+	b.busy.count(call, call.calls)
+	b.costly.count(call, call.calls*uint64(call.took))
 	if e, _ := b.slow.find(call); call.took > e.took {
 		*e, e.score = call, uint64(call.took)
 	}
@@ -79,21 +88,25 @@ func (r *ranking) add(now time.Duration, call entry) {
 
 // read returns all entities in the tables, in no order.
 func (r *ranking) read(now time.Duration) (all inspect.Activity) {
-	busy, slow := map[inspect.Ref]entry{}, map[inspect.Ref]entry{}
+	busy, costly, slow := map[inspect.Ref]entry{}, map[inspect.Ref]entry{}, map[inspect.Ref]entry{}
 	for i := range r {
 		w := &r[i]
 		w.mu.Lock()
 		w.advance(now)
-		both := bucket{slices.Concat(w.current.busy, w.previous.busy), slices.Concat(w.current.slow, w.previous.slow)}
-		w.mu.Unlock()
-		for _, e := range both.busy {
-			sum := busy[e.ref()]
-			busy[e.ref()] = entry{calls: sum.calls + e.calls, took: sum.took + e.took}
-		}
-		for _, e := range both.slow {
-			if e.took > slow[e.ref()].took {
-				slow[e.ref()] = e
+		for _, b := range []bucket{w.current, w.previous} {
+			b.busy.addTo(busy)
+			b.costly.addTo(costly)
+			for _, e := range b.slow {
+				if e.took > slow[e.ref()].took {
+					slow[e.ref()] = e
+				}
 			}
+		}
+		w.mu.Unlock()
+	}
+	for ref, e := range costly { // order: up to the caller
+		if e.took > 0 {
+			all.Costliest = append(all.Costliest, inspect.Costly{Ref: ref, Share: perSecond(uint64(e.took), now) / float64(time.Second)})
 		}
 	}
 	for ref, e := range busy { // order: up to the caller
