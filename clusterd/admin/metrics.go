@@ -154,7 +154,7 @@ func (c collector) entities(to metricSink) {
 	counter(to, "entity_messages_forwarded", "Entity messages forwarded to another node.", s.Forwarded)
 	counter(to, "entity_messages_expired", "Entity messages that expired in a buffer.", s.Expired)
 	d, _ := durable.StatusOf(c.node) // zero without durable entities
-	counter(to, "entity_asks_dropped", "Asks that DropExpiredAsks skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
+	counter(to, "entity_asks_dropped", "Asks that were skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
 	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full.", s.Refused+d.Refused)
 	counter(to, "slots_moved", "Slots that this node has handed off.", s.Moved)
 	counter(to, "entities_passivated", "Idle entities that were stopped.", s.Passivated)

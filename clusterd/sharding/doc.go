@@ -59,13 +59,25 @@
 //
 //   - [Always] and [Singleton] keep entities running without messages. [Term] describes how to
 //     fence their external writes.
-//   - [WithSupervisor] lets an entity keep its state after an error.
-//   - [DropExpiredAsks] and [MaxQueue] shed load.
+//   - [WithSupervisor] decides what follows an error or a panic.
+//   - [MaxQueue] bounds the messages that wait for an entity.
 //   - [PassivateAfter] and [AtMost] stop idle entities.
 //   - [Remember] restarts running entities after a move.
 //   - [OnRole] restricts a kind to some nodes, and [Settings] controls the pace of rebalancing.
 //   - [Preview] predicts moves, and [Events] reports their progress.
 //   - [Table], [Locate] and [IDs] report the current placement.
+//
+// # Overload
+//
+// An entity skips an ask whose deadline has passed while it waited. That applies to asks that are
+// addressed to the entity's ref from any node or client, and needs no synchronized clocks. It does not
+// apply to stashed asks, to those that an ordinary actor has forwarded, or to those with
+// [actor.Envelope.Ack], which include the sends of durable entities. Time on the network is not counted
+// and a running handler is not interrupted, so an ask that has timed out may still take effect.
+//
+// After skipping one, the entity also refuses asks with [ErrFull] if others wait behind them and their
+// remaining time is too short for the handler and a margin of up to 250 ms. That ends once 100 asks
+// in a row have had enough time. [Stats] counts both.
 //
 // # Concurrency
 //

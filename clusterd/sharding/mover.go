@@ -11,8 +11,10 @@ import (
 //
 // Snapshot is called on the entity's goroutine after its last message and before Stopped, and returns nil
 // if there is no state to move. Restore is called on the new node before Started and the first message.
-// Snapshot is not called on a behavior that was installed with Become, or on one that has failed
-// and is waiting to restart.
+// Snapshot is not called on a behavior that was installed with Become.
+//
+// The state also survives the restart after a handler's error or panic, unless the kind has
+// [WithSupervisor]. It then includes what that handler has changed.
 //
 // If Snapshot fails, or the state exceeds 16 MiB, the entity moves without its state, and the node logs
 // that. If the node was leaving and another host took over, clusterd.Node.Run and Err also return the

@@ -50,19 +50,6 @@ func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit 
 // backoff of up to ten seconds. Remember cannot be combined with passivation.
 func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
-// DropExpiredAsks makes entities skip asks whose timeout has passed while they waited, so that an
-// overloaded entity works for the callers that still wait. [Stats] counts them in DroppedAsks; they
-// are not dead letters. By default every ask is handled, however late.
-//
-// It applies to asks that are addressed to the entity's ref, with a context deadline or a timeout.
-// It never drops tells, stashed messages, or asks with [actor.Envelope.Ack], which include the sends
-// of durable entities. Time on the network is not counted and a running handler is not interrupted,
-// so an ask that has timed out may still take effect.
-//
-// An ask carries its timeout from any node or client, and needs no synchronized clocks. It loses the
-// timeout if an ordinary actor forwards it.
-func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpiredAsks = true }) }
-
 // MaxQueue bounds the messages that wait for each entity of the kind. Further messages are refused
 // immediately: they become dead letters, and asks fail with [ErrFull] and can safely be retried.
 // [Stats] counts them in Refused. Ref.Send waits for room only on the entity's own node. The
@@ -73,10 +60,10 @@ func DropExpiredAsks() Option { return option(func(h *kindOptions) { h.DropExpir
 // bound. Timers, results of actor.Go and actor.AskThen, and messages to Context.Self do not count.
 func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQueue = messages }) }
 
-// WithSupervisor lets s decide what happens to an entity whose handler returns an error or panics. The
-// default, actor.Backoff, restarts the entity, which discards its state. With actor.Resume, the entity keeps
-// its state, including the changes of the failed handler, and continues with the next message. The ask that
-// was being handled fails in any case.
+// WithSupervisor lets s decide what happens to an entity whose handler returns an error or panics. By default
+// the entity restarts as with actor.Backoff, and a [Mover] keeps its state. A restart that s orders discards the
+// state. With actor.Resume, the same behavior continues with the next message. The ask that was being handled
+// fails in any case.
 //
 // actor.StopIt and actor.Escalate stop the entity, and its next message starts a new one. Failures of the
 // constructor, Restore and Started are not passed to s, but always retried with a backoff.

@@ -16,15 +16,14 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
-// burst asks an entity that handles 100 messages per second: 200 times per second for 10 s, then 80
-// times per second for 40 s. It returns the percentage of the latter that were answered within a
+// burst asks an entity that handles 100 messages per second: 200 times per second for 5 s, and
+// then as often as given for 20 s. It returns the percentage of the latter that were answered within a
 // second, and the number of all refusals.
-func (w *workers) burst(to actor.Ref[command]) (percent, refused uint64) {
+func (w *workers) burst(to actor.Ref[command], then int) (percent, refused uint64) {
 	var during, after, refusals atomic.Uint64
 	var wg sync.WaitGroup
 	offer := func(perSecond, seconds int, answered *atomic.Uint64) {
@@ -34,62 +33,72 @@ func (w *workers) burst(to actor.Ref[command]) (percent, refused uint64) {
 				switch _, err := actor.Ask[*number](w.T.Context(), to.With(wrapperspb.String("sleep 10ms")).Within(time.Second)); {
 				case err == nil:
 					answered.Add(1)
-				case errors.Is(err, sharding.ErrFull) && errors.Is(err, actor.ErrMailboxFull) && time.Since(began) < 10*time.Millisecond:
+				case errors.Is(err, sharding.ErrFull) && errors.Is(err, actor.ErrMailboxFull):
 					refusals.Add(1)
 				case !errors.Is(err, actor.ErrTimeout):
-					w.T.Errorf("Ask() = %v after %v, want a reply, a prompt refusal or a timeout", err, time.Since(began))
+					w.T.Errorf("Ask() = %v after %v, want a reply, a refusal or a timeout", err, time.Since(began))
 				}
 			})
 			time.Sleep(time.Second / time.Duration(perSecond))
 		}
 	}
-	offer(200, 10, &during)
-	offer(80, 40, &after)
+	offer(200, 5, &during)
+	offer(then, 20, &after)
 	wg.Wait()
-	return 100 * after.Load() / (80 * 40), refusals.Load()
+	return 100 * after.Load() / uint64(then*20), refusals.Load()
 }
 
-func TestEntityRecoversFromOverload(t *testing.T) {
-	longtest.Only(t)
-	for name, c := range map[string]struct {
-		opts           []sharding.Option
-		drops, refuses bool
+func TestOverloadedEntityAnswersInTime(t *testing.T) {
+	for _, c := range []struct {
+		name, from string
+		then       int
+		want       uint64
+		opts       []sharding.Option
 	}{
-		"DropExpiredAsks": {[]sharding.Option{sharding.DropExpiredAsks()}, true, false},
-		"MaxQueue":        {[]sharding.Option{sharding.MaxQueue(50)}, false, true},
-		"both":            {[]sharding.Option{sharding.DropExpiredAsks(), sharding.MaxQueue(150)}, true, true},
+		{"recovery", "same node", 80, 99, nil},
+		{"steady", "same node", 125, 75, nil},
+		{"steady", "other node", 125, 75, nil},
+		{"steady", "client", 125, 75, nil},
+		{"MaxQueue", "other node", 125, 75, []sharding.Option{sharding.MaxQueue(50)}},
 	} {
-		for _, from := range []string{"same node", "other node", "client"} {
-			t.Run(name+" from "+from, func(t *testing.T) {
-				runWorkers(t, 2, func(w *workers) {
-					outside := connectClient(w.Kit, 1)
-					defer outside.Close()
-					sys := map[string]*actor.System{"same node": w.Node(2).System(), "other node": w.Node(1).System(), "client": outside.System()}[from]
-					percent, refused := w.burst(w.kind.Ref(sys, w.idsOn(2, 1)[0]))
-					if w.T.Logf("%d%% answered in time", percent); percent < 75 {
-						w.T.Error("want at least 75%")
-					}
-					if s := sharding.Stats(w.Node(2)); s.DroppedAsks > 0 != c.drops || refused > 0 != c.refuses || s.Refused != refused {
-						w.T.Errorf("got %+v and %d refusals; want drops: %v, refusals: %v", s, refused, c.drops, c.refuses)
-					}
-					if got := w.logged("overloaded entities drop or refuse messages"); got != 1 {
-						w.T.Errorf("got %d warnings, want 1", got)
-					}
-				}, c.opts...)
-			})
-		}
+		t.Run(c.name+" from "+c.from, func(t *testing.T) {
+			runWorkers(t, 2, func(w *workers) {
+				outside := connectClient(w.Kit, 1)
+				defer outside.Close()
+				sys := map[string]*actor.System{"same node": w.Node(2).System(), "other node": w.Node(1).System(), "client": outside.System()}[c.from]
+				percent, refused := w.burst(w.kind.Ref(sys, w.idsOn(2, 1)[0]), c.then)
+				if w.T.Logf("%d%% answered in time", percent); percent < c.want {
+					w.T.Errorf("want at least %d%%", c.want)
+				}
+				if s := sharding.Stats(w.Node(2)); s.DroppedAsks > 0 != (c.opts == nil) || refused == 0 || s.Refused < refused {
+					w.T.Errorf("got %+v and %d refusals", s, refused)
+				}
+				if got := w.logged("overloaded entities drop or refuse messages"); got != 1 {
+					w.T.Errorf("got %d warnings, want 1", got)
+				}
+			}, c.opts...)
+		})
 	}
 }
 
-func TestOverloadIsOnlyLoggedByDefault(t *testing.T) {
+// One caller with too short a timeout must not cost the others a burst that fits.
+func TestExpiredAskSparesABurstThatFits(t *testing.T) {
 	runWorkers(t, 1, func(w *workers) {
-		percent, refused := w.burst(w.ref(1, "a"))
-		if s := sharding.Stats(w.Node(1)); percent > 0 || refused > 0 || s.DroppedAsks > 0 {
-			w.T.Errorf("got %d%% in time, %d refusals and %+v; want every ask handled, late", percent, refused, s)
+		sleep := w.ref(1, "a").With(wrapperspb.String("sleep 10ms"))
+		var wg sync.WaitGroup
+		for i := range 91 {
+			timeout := time.Second
+			if i == 1 {
+				timeout = time.Millisecond
+			}
+			f := actor.AskFuture[*number](w.T.Context(), sleep.Within(timeout))
+			wg.Go(func() {
+				if _, err := f.Result(); (err != nil) != (i == 1) {
+					w.T.Errorf("ask %d: got %v", i, err)
+				}
+			})
 		}
-		if got := w.logged("entity queue keeps growing"); got < 1 || got > 2 {
-			w.T.Errorf("got %d warnings, want 1 or 2", got)
-		}
+		wg.Wait()
 	})
 }
 
@@ -113,7 +122,7 @@ func TestOnlyExpiredAsksAreDropped(t *testing.T) {
 		if got, want := w.added[id], []string{"tell", "ack", "patient", "unlimited"}; !slices.Equal(got, want) {
 			w.T.Errorf("handled %q, want %q", got, want)
 		}
-	}, sharding.DropExpiredAsks())
+	})
 }
 
 func TestMaxQueueIsExactAndSendWaits(t *testing.T) {
@@ -192,7 +201,7 @@ func TestDurableSendsSurviveOverload(t *testing.T) {
 	relays := durable.NewKind("relay", func(string) durable.Behavior[*number] { return &relay{to: busy} })
 	clustertest.Run(t, 3, func(int) clusterd.Config {
 		return clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{
-			sharding.Host(busy, sharding.DropExpiredAsks(), sharding.MaxQueue(2)), durable.Host(durable.Config{Shards: 8}, relays),
+			sharding.Host(busy, sharding.MaxQueue(2)), durable.Host(durable.Config{Shards: 8}, relays),
 		}}
 	}, func(k *clustertest.Kit) {
 		time.Sleep(10 * time.Second)

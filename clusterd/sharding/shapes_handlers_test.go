@@ -128,7 +128,7 @@ func (s *shape) awaitHandlers() {
 	}
 }
 
-// boundedAsk is an ask to the kind with MaxQueue and DropExpiredAsks. Its message is its index.
+// boundedAsk is an ask to the kind with MaxQueue. Its message is its index.
 type boundedAsk struct {
 	deadline time.Time
 	patient  bool // it cannot expire

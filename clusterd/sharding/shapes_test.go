@@ -196,7 +196,7 @@ func (s *shape) config(i int) clusterd.Config {
 			sharding.Host(s.kind("back"), sharding.OnRole("back"), sharding.Remember()),
 			sharding.Host(s.kind("idle"), sharding.PassivateAfter(time.Second), sharding.AtMost(3)),
 			sharding.Host(s.kind("daemon"), sharding.Always(s.ids("daemon")...), sharding.AtMost(1)),
-			sharding.Host(s.boundedKind(), sharding.DropExpiredAsks(), sharding.MaxQueue(shapeMaxQueue)),
+			sharding.Host(s.boundedKind(), sharding.MaxQueue(shapeMaxQueue)),
 			sharding.Singleton(s.kind("single"), sharding.OnRole("back")),
 		}
 	}

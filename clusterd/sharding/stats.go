@@ -15,8 +15,8 @@ type Counts struct {
 	Passivated uint64       // idle entities that were stopped
 	Corrected  uint64       // messages whose sender had a stale route to the slot
 
-	DroppedAsks uint64 // asks that were skipped because of [DropExpiredAsks]
-	Refused     uint64 // messages that became dead letters because of [MaxQueue]
+	DroppedAsks uint64 // asks that were skipped because their timeout had passed
+	Refused     uint64 // messages that became dead letters because of overload
 }
 
 // KindCounts holds the counts of one kind.

@@ -92,8 +92,8 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	cfg.Meta = map[string]string{metaHTTP: net.JoinHostPort(host, strconv.Itoa(port))}
 	cfg.Services = []clusterd.Service{
 		// Sessions repeat an ask that fails, so an overloaded room may skip or refuse it.
-		sharding.Host(Room, sharding.DropExpiredAsks(), sharding.MaxQueue(maxRoomQueue)),
-		sharding.Host(Lobby, sharding.DropExpiredAsks()),
+		sharding.Host(Room, sharding.MaxQueue(maxRoomQueue)),
+		sharding.Host(Lobby),
 	}
 	cfg.LeaveTimeout = leaveTimeout
 	node, err := cfg.Start(ctx)

@@ -179,7 +179,7 @@ func newReplicated(level durable.Level, replicas, shards int, dir string, maxMem
 		}
 		return &durableSlot{slot: s, idErr: err, full: &r.full}
 	}}
-	r.kind.DropExpiredAsks, r.kind.MaxQueue = true, maxQueue
+	r.kind.MaxQueue = maxQueue
 	if dir != "" {
 		data, err := datadir.OpenWithLogger(dir, log)
 		if err != nil {

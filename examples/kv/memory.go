@@ -142,7 +142,7 @@ func (s *memorySlot) Restore(m proto.Message) error {
 // other method.
 func newMemory() (*memory, []clusterd.Service) {
 	m := &memory{ids: slotIDs(), local: new(localSlots)}
-	return m, []clusterd.Service{sharding.Host(newKind(m.local), sharding.DropExpiredAsks(), sharding.MaxQueue(maxQueue))}
+	return m, []clusterd.Service{sharding.Host(newKind(m.local), sharding.MaxQueue(maxQueue))}
 }
 
 func (m *memory) start(n *clusterd.Node) {

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/shedding"
 )
 
 // behaviorExecutor runs the behaviors of package durable during one run, one message at a time.
@@ -26,6 +27,7 @@ type behaviorExecutor struct {
 	live    liveSet
 	backlog *backlog
 	starts  startQueue
+	gate    shedding.Gate
 	// snapshotting holds the entities whose snapshots are being proposed in parts.
 	snapshotting []*liveEntity
 }
@@ -79,15 +81,21 @@ func (x *behaviorExecutor) drainBacklog() {
 	}
 }
 
-// serve handles a call whose turn has come, or drops it if it has expired. An unfinished call returns
-// to the front of the backlog.
+// serve handles a call whose turn has come, unless it is too late. An unfinished call returns to the
+// front of the backlog.
 func (x *behaviorExecutor) serve(m *call) {
-	x.run.shard.calls.release(m)
-	if m.kind.DropExpiredAsks {
-		if left, ok := actor.TimeLeft(m.from); ok && left <= 0 {
+	behind := x.run.shard.calls.release(m)
+	if left, ok := actor.TimeLeft(m.from); ok && !x.gate.IsOpen(left) {
+		switch x.gate.Decide(x.rt.meterOf(m.kind).MethodOf(m.msg).Name, time.Now(), left, behind) {
+		case shedding.Expired:
 			m.kind.shed.droppedAsks.Add(1)
 			return
+		case shedding.TooLate:
+			m.kind.shed.refused.Add(1)
+			x.reject(m, ErrFull)
+			return
 		}
+		defer func() { x.gate.Finished(time.Now()) }()
 	}
 	if !x.handle(m) {
 		lane := m.kind.lane()

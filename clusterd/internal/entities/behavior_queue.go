@@ -64,10 +64,10 @@ func (q *callQueue) push(m *call) (signal, ok bool) {
 	return signal, true
 }
 
-// release records that a call has stopped waiting. It is idempotent.
-func (q *callQueue) release(m *call) {
+// release records that a call has stopped waiting. It is idempotent, and returns how many others wait.
+func (q *callQueue) release(m *call) (behind int) {
 	if !m.waits {
-		return
+		return 0
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -76,6 +76,7 @@ func (q *callQueue) release(m *call) {
 	}
 	q.released++
 	m.waits = false
+	return int(q.pushed - q.released)
 }
 
 // sample returns the queue's state, and the entity of its last call.

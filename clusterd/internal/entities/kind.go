@@ -14,14 +14,13 @@ import (
 
 // Kind is a kind of entities, without its message type. durable.Kind describes the options.
 type Kind struct {
-	Name            string
-	Level           Level
-	SnapshotEvery   int
-	DropExpiredAsks bool
-	MaxQueue        int
-	RetryTimers     bool
-	Always          map[string]bool // by id
-	Remember        bool
+	Name          string
+	Level         Level
+	SnapshotEvery int
+	MaxQueue      int
+	RetryTimers   bool
+	Always        map[string]bool // by id
+	Remember      bool
 
 	SkipReplayOnRefusal bool
 

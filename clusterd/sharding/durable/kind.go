@@ -37,11 +37,6 @@ type Kind[M any] struct {
 	Always []string
 	// Remember keeps every entity that has a state running, like those in Always.
 	Remember bool
-	// DropExpiredAsks skips an ask whose caller's deadline has passed while it waited, so that a
-	// shard recovers quickly from overload. It does not make retries safe: an ask that has timed out
-	// may still have been handled. Deadlines are propagated as for sharding.DropExpiredAsks. By
-	// default every ask is handled.
-	DropExpiredAsks bool
 	// MaxQueue is the number of messages of this kind that may wait in one shard, whose entities
 	// share a queue. Beyond it an ask fails with [ErrFull], and a tell becomes a dead letter. Timers
 	// and messages of [Context.Send] do not count, and are never lost to it. Zero means no limit.
@@ -112,7 +107,7 @@ func (k Kind[M]) kind() (*entities.Kind, error) {
 	}
 	out := &entities.Kind{
 		Name: k.Name, Level: entities.Level(k.Level), SnapshotEvery: k.SnapshotEvery, Remember: k.Remember, Always: map[string]bool{},
-		DropExpiredAsks: k.DropExpiredAsks, MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers, KeyTTL: k.KeyTTL,
+		MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers, KeyTTL: k.KeyTTL,
 		SkipReplayOnRefusal: k.SkipReplayOnRefusal, New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
 	}
 	for _, id := range k.Always {

@@ -231,16 +231,13 @@ func TestSendsToALostShardDelayNoOthers(t *testing.T) {
 	})
 }
 
-// An entity that handles 100 calls per second gets 200 per second for 10 s, and then 80.
+// An entity that handles 100 calls per second gets 200 per second for 5 s, and then fewer.
 func TestRecoveryFromOverload(t *testing.T) {
 	longtest.Only(t)
-	for name, c := range map[string]struct {
-		drop     bool
-		maxQueue int
-	}{"DropExpiredAsks": {true, 0}, "MaxQueue": {false, 50}, "both": {true, 1000}} {
+	for name, c := range map[string]struct{ maxQueue, then, percent int }{"recovery": {0, 80, 95}, "steady": {0, 125, 70}, "MaxQueue": {50, 125, 70}} {
 		t.Run(name, func(t *testing.T) {
 			kind := sleeper.kind("sleeper")
-			kind.DropExpiredAsks, kind.MaxQueue = c.drop, c.maxQueue
+			kind.MaxQueue = c.maxQueue
 			runLogged(t, 3, func(k *clustertest.Kit, log *warningLog) {
 				var callers sync.WaitGroup
 				offer := func(rate, seconds int) *atomic.Int64 {
@@ -256,14 +253,14 @@ func TestRecoveryFromOverload(t *testing.T) {
 					}
 					return answered
 				}
-				during, after := offer(200, 10), offer(80, 40)
+				_, after := offer(200, 5), offer(c.then, 20)
 				callers.Wait()
-				k.T.Logf("answered in time: %d of 2000 during the overload, %d of 3200 after it", during.Load(), after.Load())
-				if after.Load() < 2400 {
-					k.T.Error("want at least 2400 after it")
+				percent := 100 * int(after.Load()) / (20 * c.then)
+				if k.T.Logf("%d%% answered in time", percent); percent < c.percent {
+					k.T.Errorf("want at least %d%%", c.percent)
 				}
 				log.wantOne(k.T, "overloaded entities", "kind=sleeper")
-				if s, err := durable.StatusOf(k.Node(primaryOfFirstShard(k))); (s.DroppedAsks > 0) != c.drop || (s.Refused > 0) == c.drop {
+				if s, err := durable.StatusOf(k.Node(primaryOfFirstShard(k))); (s.DroppedAsks > 0) != (c.maxQueue == 0) || s.Refused == 0 {
 					k.T.Errorf("got %d dropped and %d refused, %v", s.DroppedAsks, s.Refused, err)
 				}
 			}, oneShard(3, kind))
@@ -273,7 +270,7 @@ func TestRecoveryFromOverload(t *testing.T) {
 
 func TestMaxQueueRefusesCallsButNoDurableSends(t *testing.T) {
 	kind := sleeper.kind("sleeper")
-	kind.MaxQueue, kind.DropExpiredAsks = 5, true
+	kind.MaxQueue = 5
 	source := fanOut(func(int64) (string, string) { return kind.Name, "" })
 	durabletest.Run(t, func(k *durabletest.Kit) {
 		ref := kind.Ref(k.System(), "a")

@@ -151,7 +151,7 @@ func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
 	b.entity.setInspector(next)
 }
 
-// Stopped takes the snapshot if the entity moves, then calls the user's Stopped. An entity that
+// Stopped takes the snapshot if the entity moves or restarts, then calls the user's Stopped. An entity that
 // never started keeps the state that it arrived with. So does a mover that stops itself before
 // its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
@@ -160,7 +160,11 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 		return
 	}
 	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && (cause == nil || cause == actor.ErrLeaseLost)
-	if b.entity.state == nil && (unused || b.entity.isMoving()) {
+	switch {
+	case b.entity.state != nil:
+	case b.entity.failed && (!b.entity.stopping || b.entity.isMoving()):
+		b.keepState()
+	case unused || b.entity.isMoving():
 		b.saveState()
 	}
 	b.entity.noteIfStranded()
@@ -172,26 +176,55 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	}
 }
 
+// saveState takes the snapshot for a move.
 func (b *behavior[M]) saveState() {
 	q := b.entity.queue
 	var state *shardpb.Entity
 	loss := b.stateLoss()
-	if !b.entity.failed && loss == nil {
+	if loss == nil {
 		var err error
-		if state, err = snapshot(b.user.(mover), q.id); err != nil {
+		state, err = snapshot(b.user.(mover), q.id)
+		if size := len(state.GetState()); size > maxState {
+			state, err = nil, fmt.Errorf("state of %d bytes, want at most %d; divide it among several entities, or store it", size, maxState)
+		}
+		if err != nil {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
 			b.entity.noteSnapshotError(err)
 		}
 	}
-	if !b.entity.failed && loss != nil && b.entity.isMoving() {
+	if loss != nil && b.entity.isMoving() {
 		q.slot.host.countDiscarded(1, loss)
 	}
-	if state == nil && q.slot.host.Remember {
-		state = &shardpb.Entity{Id: q.id}
+	b.entity.setState(state)
+}
+
+// keepState takes the snapshot of a behavior that has failed, for its successor on this node or another. A
+// supervisor of the program's own restarts an entity without its state.
+func (b *behavior[M]) keepState() {
+	e, first := b.entity, b.first
+	if first == nil {
+		first = b.user
 	}
-	b.entity.state = state
+	var state *shardpb.Entity
+	if m, ok := first.(mover); ok && e.started && e.queue.slot.host.Supervisor == nil {
+		var err error
+		if state, err = snapshot(m, e.queue.id); err != nil {
+			e.tokens.log.Error("entity restarted without its state", "kind", b.kind.Name, "id", e.queue.id, "error", err)
+		}
+	}
+	if state != nil || e.stopping {
+		e.setState(state)
+	}
+}
+
+// setState records a snapshot. An entity that is remembered needs one even without a state.
+func (e *entity) setState(state *shardpb.Entity) {
+	if state == nil && e.queue.slot.host.Remember {
+		state = &shardpb.Entity{Id: e.queue.id}
+	}
+	e.state = state
 }
 
 // hasFirstBehavior reports whether the behavior is the one that the kind made. The state of another
@@ -218,7 +251,7 @@ type mover interface {
 // Mover lets package sharding check that its own Mover is the same.
 type Mover = mover
 
-// maxState bounds one entity's state, in bytes.
+// maxState bounds a state that moves, in bytes.
 const maxState = 16 << 20
 
 // snapshot asks a behavior for its state. Without one it returns nil.
@@ -235,9 +268,6 @@ func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {
 	data, err := proto.Marshal(state)
 	if err != nil {
 		return nil, err
-	}
-	if len(data) > maxState {
-		return nil, fmt.Errorf("state of %d bytes, want at most %d; divide it among several entities, or store it", len(data), maxState)
 	}
 	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
 }

@@ -1,6 +1,8 @@
 package router
 
 import (
+	"time"
+
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
@@ -38,7 +40,7 @@ type entity struct {
 	gotMessage    bool            // it was given a message, a timer's tick, or a result of Go or AskThen
 	gotTerminated bool            // it was given a Terminated for an actor that it watches
 	measureNext   bool            // the next message is timed
-	failed        bool            // its behavior waits for a restart, and its state is of no use
+	failed        bool            // its behavior waits for a restart
 	owingSince    uint32          // since when only unanswered asks have kept it from passivating, or 0
 	unhandled     []any           // messages set aside, in order; during a call, the lock guards it
 	state         *shardpb.Entity // the state to restore at the start, and later the snapshot to move; may be nil
@@ -181,8 +183,12 @@ func (e *entity) InvokeUserMessage(msg any) {
 
 // handle gives the actor a message.
 func (e *entity) handle(msg any) {
-	if e.dropIfExpired(msg) {
+	handle, measured := e.judge(msg)
+	if !handle {
 		return
+	}
+	if measured {
+		defer func() { e.queue.gate.Finished(time.Now()) }()
 	}
 	if (!e.gotMessage || e.owingSince != 0) && isUserMessage(msg) {
 		e.gotMessage, e.owingSince = true, 0

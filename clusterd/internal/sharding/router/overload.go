@@ -2,15 +2,20 @@ package router
 
 import (
 	"fmt"
+	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/shedding"
 )
 
-// This file implements Options.MaxQueue and Options.DropExpiredAsks.
+// This file implements Options.MaxQueue, and sheds the asks that come too late.
 
-var errMaxQueue = fmt.Errorf("%w: the entity's queue has reached MaxQueue", ErrFull)
+var (
+	errMaxQueue = fmt.Errorf("%w: the entity's queue has reached MaxQueue", ErrFull)
+	errTooLate  = fmt.Errorf("%w: the entity is overloaded, and would not reply in time", ErrFull)
+)
 
 // Some messages may fill a queue to a multiple of MaxQueue.
 const (
@@ -69,21 +74,31 @@ func (q *queue) tryReserve(to target, msg any) bool {
 	return true
 }
 
-// dropIfExpired reports whether msg is an expired ask that the kind drops. There is no dead letter,
-// since the caller has had its error.
-func (e *entity) dropIfExpired(msg any) bool {
+// judge decides whether a message from the mailbox is handled. If it is measured, the caller reports its
+// end to the gate. An expired ask is no dead letter, since its caller has had an error.
+func (e *entity) judge(msg any) (handle, measured bool) {
 	env, ok := msg.(*pa.MessageEnvelope)
-	if !ok || !e.queue.slot.host.DropExpiredAsks {
-		return false
+	if !ok {
+		return true, false
 	}
-	if left, ok := actor.TimeLeft(env.Sender); !ok || left > 0 {
-		return false
+	q, host := e.queue, e.queue.slot.host
+	left, ok := actor.TimeLeft(env.Sender)
+	if !ok || q.gate.IsOpen(left) {
+		return true, false
 	}
-	e.queue.slot.host.droppedAsks.Add(1)
-	return true
+	switch q.gate.Decide(host.meter.MethodOf(env.Message).Name, time.Now(), left, e.UserMessageCount()) {
+	case shedding.Expired:
+		host.droppedAsks.Add(1)
+	case shedding.TooLate:
+		host.refused.Add(1)
+		e.tokens.sys.DeadLetter(target{kind: q.slot.kind, id: q.id}.ref(), env.Sender, env.Message, errTooLate)
+	default:
+		return true, true
+	}
+	return false, false
 }
 
-// Shed counts the messages of a kind that were not handled because of its overload options.
+// Shed counts the messages of a kind that were not handled because of overload.
 type Shed struct{ DroppedAsks, Refused uint64 }
 
 // Shed returns the totals of a kind that runs here.

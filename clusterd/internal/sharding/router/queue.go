@@ -8,6 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/internal/shedding"
 )
 
 const (
@@ -29,6 +30,7 @@ type queue struct {
 	flush       *flush            // for the current route; nil = none was needed
 	retry       *startRetry       // nil if the last start succeeded
 	alwaysRuns  *alwaysRunning    // nil if the entity runs on demand
+	gate        shedding.Gate     // owned by the entity's goroutine
 	epoch       uint64            // the slot's epoch when the entity started
 	lastUsed    atomic.Uint32     // when the last message came, by the clock of Tokens
 	inMailbox   atomic.Int32      // messages in the mailbox; counted only with MaxQueue

@@ -110,10 +110,9 @@ type Options struct {
 	Remember bool          // they start at a new home without a message
 	Always   []string      // the ids of those that run wherever their slots are
 
-	MaxQueue        int  // how many messages may wait for an entity; 0 = any number
-	DropExpiredAsks bool // asks are not handled after their deadline
+	MaxQueue int // how many messages may wait for an entity; 0 = any number
 
-	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with a backoff
+	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with the same state
 	Prepare    func(behavior any) error // is called with each new behavior, and may refuse it; optional
 }
 
