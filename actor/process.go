@@ -14,12 +14,24 @@ type process core
 
 // SendUserMessage queues a message.
 func (p *process) SendUserMessage(pid *pa.PID, msg any) {
-	c := (*core)(p)
-	if !c.dead.Load() {
+	switch c := (*core)(p); {
+	case c.dead.Load():
+		c.sys.sendToSuccessor(pid, c, msg)
+	case c.sys.memory.Full() && c.lacksMemoryFor(msg):
+		c.warnOfDrops()
+		c.deadLetter(msg, errNoMemory)
+	default:
 		c.postUser(msg)
-		return
 	}
-	c.sys.sendToSuccessor(pid, c, msg)
+}
+
+// sendAdmitted is SendUserMessage without the memory limit.
+func (p *process) sendAdmitted(pid *pa.PID, msg any) {
+	if c := (*core)(p); c.dead.Load() {
+		c.sys.sendToSuccessor(pid, c, msg)
+	} else {
+		c.postUser(msg)
+	}
 }
 
 // SendSystemMessage queues a message ahead of all user messages.
@@ -46,12 +58,16 @@ func (p *process) Stop(pid *pa.PID) { p.SendSystemMessage(pid, stopMessage) }
 // SendWait is SendUserMessage that waits for room in a bounded mailbox.
 func (p *process) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	c := (*core)(p)
+	if c.sys.memory.Full() && c.lacksMemoryFor(msg) {
+		c.warnOfDrops()
+		return errNoMemory
+	}
 	if c.custom != nil && !c.dead.Load() {
 		if w, ok := c.custom.Mailbox.(mailbox.Waiter); ok {
 			return mailboxError(w.PostWait(ctx, msg))
 		}
 	}
-	p.SendUserMessage(pid, msg)
+	p.sendAdmitted(pid, msg)
 	return nil
 }
 

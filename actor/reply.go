@@ -72,10 +72,10 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 			s.DeadLetter(to.pid(), nil, answer, ErrNoAsker)
 		}
 	case to.cell != nil:
-		(*process)(to.cell).SendUserMessage(nil, answer)
+		(*process)(to.cell).sendAdmitted(nil, answer)
 	case to.asker != nil:
 		s.forgetDeferred(to.asker)
-		s.send(to.asker, answer)
+		s.sendReply(to.asker, answer)
 	default:
 		s.DeadLetter(nil, nil, answer, withText(ErrNoAsker, "actor: "+self.String()+" replied to a message that is not an ask or already has a reply"))
 	}
@@ -86,7 +86,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 func (s *System) answerFailure(self *core, to replyTarget, err error) {
 	f := behaviorFailure(to.asker, err)
 	if to.corr == 0 && !isAsker(to.pid()) && s.isLocal(to.pid()) {
-		s.send(to.pid(), &Failure{Code: f.Code, Text: f.Text})
+		s.sendReply(to.pid(), &Failure{Code: f.Code, Text: f.Text})
 		return
 	}
 	s.answer(self, to, f)

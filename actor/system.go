@@ -12,6 +12,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/pando-go/pando/actor/memlimit"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -21,7 +22,19 @@ const noHost = "nonhost"
 
 // System runs actors. It extends a protoactor actor system with a dispatcher, typed refs, asks,
 // supervision and dead letters. Each node has one System. It is safe for concurrent use.
+//
+// # Memory
+//
+// The memory of the process bounds all mailboxes. When the live heap after a garbage collection reaches 75%
+// of GOMEMLIMIT, and until it is below 70%, an actor with a backlog refuses new messages: asks and [Ref.Send]
+// fail with [ErrMailboxFull], and tells become dead letters. A backlog is about 128 waiting messages, and fewer
+// as the heap approaches the limit. Timers, results of [Go] and [AskThen], replies from this system,
+// Terminated and stops are never refused, and a mailbox with mailbox.BackPressure keeps its own rule.
+//
+// Without GOMEMLIMIT, the limit on Linux is 90% of the memory of the container or machine. The system passes
+// it to [debug.SetMemoryLimit] once the heap grows large. In a testing/synctest bubble there is no limit.
 type System struct {
+	memory    *memlimit.Gauge
 	proto     *pa.ActorSystem
 	owned     bool // made by NewSystem, so Close stops protoactor's own actors too
 	small     bool // a copy, which shares what protoactor's Shutdown would close
@@ -100,7 +113,7 @@ func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
 
 func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	s := &System{
-		proto: ps, owned: owned, small: cfg.Small,
+		proto: ps, owned: owned, small: cfg.Small, memory: memlimit.Process(),
 		name: cfg.Name, address: cfg.Address, log: cfg.Logger, tracer: cfg.Tracer,
 		anonPrefix: anonPrefix(cfg.UID), tagKey: newTagKey(),
 

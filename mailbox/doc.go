@@ -52,9 +52,9 @@
 //
 // # Limitations
 //
-// An unbounded mailbox grows without limit. Messages from different senders are handled in arrival
-// order. An actor in a long computation counts as blocked, but spare workers start slowly while all
-// processors are overloaded. Two actors that wait for space in each other's full mailboxes are
-// deadlocked until one of their contexts is done. A less function that panics during a dequeue
-// fails the actor repeatedly.
+// An unbounded mailbox has no limit of its own; package actor refuses messages when memory runs out.
+// Messages from different senders are handled in arrival order. An actor in a long computation counts
+// as blocked, but spare workers start slowly while all processors are overloaded. Two actors that wait
+// for space in each other's full mailboxes are deadlocked until one of their contexts is done. A less
+// function that panics during a dequeue fails the actor repeatedly.
 package mailbox

@@ -5,7 +5,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"testing/fstest"
 	"testing/synctest"
 	"time"
 )
@@ -75,31 +74,6 @@ func TestBearerSchemeIsCaseInsensitive(t *testing.T) {
 			}
 		}
 	})
-}
-
-func TestMemoryLimitsOnLinux(t *testing.T) {
-	for name, c := range map[string]struct {
-		cgroup, file, limit string
-		want                uint64
-	}{
-		"no limit":     {"0::/\n", "memory.max", "max\n", 8 << 20},
-		"container":    {"0::/\n", "memory.max", "1048576\n", 1 << 20},
-		"parent group": {"0::/a/b\n", "a/memory.max", "1048576\n", 1 << 20},
-		"version 1":    {"5:cpu:/\n4:memory:/a\n", "memory/a/memory.limit_in_bytes", "1048576\n", 1 << 20},
-	} {
-		got := systemMemory(fstest.MapFS{
-			"proc/self/status":        {Data: []byte("VmRSS:\t 5000 kB\nRssAnon:\t  1000 kB\n")},
-			"proc/meminfo":            {Data: []byte("MemTotal:   8192 kB\n")},
-			"proc/self/cgroup":        {Data: []byte(c.cgroup)},
-			"sys/fs/cgroup/" + c.file: {Data: []byte(c.limit)},
-		})
-		if want := (Memory{Used: 1000 << 10, Limit: c.want}); got != want || got.high() != (c.want == 1<<20) {
-			t.Errorf("%s: got %+v, high %t; want %+v", name, got, got.high(), want)
-		}
-	}
-	if got := systemMemory(fstest.MapFS{}); got != (Memory{}) || got.high() {
-		t.Errorf("without the files: got %+v", got)
-	}
 }
 
 func TestRemovalLogIsBounded(t *testing.T) {

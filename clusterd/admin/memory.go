@@ -2,17 +2,18 @@ package admin
 
 import (
 	"fmt"
-	"io/fs"
-	"math"
 	"os"
-	"path"
-	"runtime/metrics"
 	"strings"
+
+	"github.com/pando-go/pando/actor/memlimit"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // Memory compares the memory that a process cannot give back with the limit that it is closest to:
 // either its anonymous memory with the size of its container or machine, which is known on Linux
-// only, or its live heap with GOMEMLIMIT.
+// only, or its live heap with GOMEMLIMIT or the default that replaces it.
 type Memory struct {
 	Used  uint64 `json:"used_bytes"`
 	Limit uint64 `json:"limit_bytes"` // 0 if no limit is known
@@ -27,54 +28,54 @@ func (m Memory) fraction() float64 {
 
 func (m Memory) high() bool { return m.fraction() > 0.9 }
 
-func currentMemory() Memory {
-	heap, system := heapMemory(), systemMemory(os.DirFS("/"))
-	if system.fraction() > heap.fraction() {
-		return system
+func memoryOf(n *clusterd.Node) Memory {
+	var heap, machine Memory
+	heap.Used, heap.Limit = n.System().Memory().Reading()
+	machine.Used, machine.Limit = memlimit.Machine(os.DirFS("/"))
+	if machine.fraction() > heap.fraction() {
+		return machine
 	}
 	return heap
 }
 
-func heapMemory() Memory {
-	samples := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
-	metrics.Read(samples)
-	m := Memory{Used: samples[0].Value.Uint64(), Limit: samples[1].Value.Uint64()}
-	if m.Limit == math.MaxInt64 {
-		m.Limit = 0
+const (
+	// slowBacklog is the length from which a queue may be what fills the memory.
+	slowBacklog = 16
+	// manyEntities is the number of entities from which a kind is named beside a slow receiver.
+	manyEntities = 1000
+)
+
+// memoryFindings reports a node that is short of memory, with the likely causes.
+func memoryFindings(n *clusterd.Node, m Memory) []health.Finding {
+	gauge := n.System().Memory()
+	texts := []string{fmt.Sprintf("its process uses %d of %d MB of memory", m.Used>>20, m.Limit>>20)}
+	if gauge.Full() {
+		live, limit := gauge.Reading()
+		texts[0] = fmt.Sprintf("its live heap takes %d of %d MB, so it refuses new entities, and messages for receivers with a backlog", live>>20, limit>>20)
+	} else if !m.high() {
+		return nil
 	}
-	return m
+	var remedies []string
+	receiver, waiting := slowestReceiver(n)
+	if waiting >= slowBacklog {
+		texts = append(texts, fmt.Sprintf("%d messages are waiting for %s", waiting, receiver))
+		remedies = append(remedies, "make that receiver faster, or slow its senders down with Ask")
+	}
+	if kind, count := router.Of(n.System()).LargestKind(); count >= manyEntities || count > 0 && waiting < slowBacklog {
+		texts = append(texts, fmt.Sprintf("the kind %s has the most in-memory entities (%d)", kind, count))
+		remedies = append(remedies, "stop unused entities of that kind with sharding.AtMost or sharding.PassivateAfter")
+	}
+	remedies = append(remedies, "give the node more memory, or add nodes")
+	return []health.Finding{{Condition: health.MemoryHigh, Text: strings.Join(texts, "; "), Remedy: strings.Join(remedies, "; or ")}}
 }
 
-// systemMemory reads Linux's accounting. It returns zero on other systems.
-func systemMemory(root fs.FS) Memory {
-	m := Memory{Used: numberAfter(root, "proc/self/status", "RssAnon:") << 10, Limit: numberAfter(root, "proc/meminfo", "MemTotal:") << 10}
-	for _, version := range []struct{ marker, mount, file string }{
-		{"0::", "sys/fs/cgroup", "memory.max"},
-		{":memory:", "sys/fs/cgroup/memory", "memory.limit_in_bytes"},
-	} {
-		// The limits of all enclosing control groups apply.
-		for group := path.Clean("/" + lineAfter(root, "proc/self/cgroup", version.marker)); ; group = path.Dir(group) {
-			if limit := numberAfter(root, path.Join(version.mount, group, version.file), ""); limit > 0 {
-				m.Limit = min(m.Limit, limit)
-			}
-			if group == "/" {
-				break
-			}
+// slowestReceiver returns the actor or entity for which the most messages are known to wait.
+func slowestReceiver(n *clusterd.Node) (name string, waiting int) {
+	name, waiting = n.System().FullestMailbox()
+	for _, q := range backlogOf(n).Queues {
+		if q.Messages > waiting {
+			name, waiting = q.Describe(), q.Messages
 		}
 	}
-	return m
-}
-
-// lineAfter returns the rest of the first line that contains marker, or "" if it cannot be read.
-func lineAfter(root fs.FS, file, marker string) string {
-	text, _ := fs.ReadFile(root, file)
-	_, rest, _ := strings.Cut(string(text), marker)
-	line, _, _ := strings.Cut(rest, "\n")
-	return line
-}
-
-// numberAfter returns the number that follows marker, or 0 if there is none.
-func numberAfter(root fs.FS, file, marker string) (n uint64) {
-	_, _ = fmt.Sscan(lineAfter(root, file, marker), &n)
-	return n
+	return name, waiting
 }

@@ -38,7 +38,7 @@ func (m *monitor) overview() Overview {
 // findings returns the problems that do not follow from other fields of the node's report.
 func (m *monitor) findings(r *Report) (all problemList) {
 	found := append(health.Findings(m.node.System()), entityFindings(m.node)...)
-	found = slices.Concat(found, m.names.findings(), drainFindings(m.node))
+	found = slices.Concat(found, m.names.findings(), drainFindings(m.node), memoryFindings(m.node, r.Memory))
 	for _, f := range found {
 		all.add(f.Condition, r.Address, f.Text, f.Remedy)
 	}
@@ -49,10 +49,6 @@ func (m *monitor) findings(r *Report) (all problemList) {
 		}
 		all.add(condition, r.Address, fmt.Sprintf("its TLS certificate or CA %s at %s", verb, expires.UTC().Format(time.RFC3339)),
 			"renew the certificate that its log names; the node reloads TLSFiles automatically, and needs a restart otherwise")
-	}
-	if r.Memory.high() {
-		all.add(health.MemoryHigh, r.Address, fmt.Sprintf("its process uses %d of %d MB of memory", r.Memory.Used>>20, r.Memory.Limit>>20),
-			"give it more memory or add nodes; set durable.Config.MemoryLimit to refuse writes before memory runs out")
 	}
 	return append(all, m.messageFindings(r)...)
 }

@@ -192,7 +192,7 @@ func (r *Report) storeProblems(o Overview) (all problemList) {
 		{store.NearlyFull && !store.Full, health.StoreNearlyFull, fmt.Sprintf("its disk is nearly full: %d MB are free", store.Free>>20), spaceRemedy},
 		{len(store.FailedShards) > 0, health.StoreReplicasFailed, fmt.Sprintf("it cannot read its replicas of %d shards", len(store.FailedShards)), replace},
 		{store.SlowWrites != "", health.StoreSlow, "a write to its disk takes " + store.SlowWrites, "check the disk; other nodes run its entities in the meantime"},
-		{store.MemoryFull, health.StoreMemoryFull, "it has reached its memory limit, so its shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit"},
+		{store.MemoryFull, health.StoreMemoryFull, "it has reached its memory limit, so its shards cannot grow", "delete entities, add nodes, or raise durable.Config.MemoryLimit if it is set, and otherwise the process's memory and GOMEMLIMIT"},
 	} {
 		if p.is {
 			all.add(p.condition, r.Address, p.text, p.remedy)

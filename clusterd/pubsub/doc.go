@@ -25,7 +25,7 @@
 //
 // All functions and methods are safe for concurrent use, and only [Topic.Listen] waits for other nodes.
 // Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or
-// other subscribers. Give it a bounded mailbox if it may fall behind.
+// other subscribers.
 //
 // Messages from other nodes and clients reach those mailboxes through one FIFO queue per topic and node.
 // [Topic.Publish] fills the mailboxes on its own node directly, unless that queue is in use. It then
@@ -43,8 +43,10 @@
 // join or leave. An entity that subscribes in Started misses what is published while it moves, and
 // receives the rest once and in order.
 //
-// A topic's queue holds about 128 MiB, and all queues of a node 256 MiB. A message with a custom codec
-// counts as 256 bytes. Further messages become dead letters with actor.ErrMailboxFull, and the node logs a
-// warning. It also warns if a queue of 1,000 messages or more has grown between two checks that are ten
-// seconds apart. A leaving node gives its queues one second to empty.
+// About 128 MiB of a topic's publications may wait in a subscriber's mailbox. As much may wait in the
+// topic's queue on their way there, and 256 MiB in all queues of a node. A message with a custom codec counts
+// as 256 bytes. The node's memory limit also applies; see [actor.System]. Further messages become dead letters
+// with actor.ErrMailboxFull, and the node logs a warning. A slow subscriber loses only its own. The node also
+// warns if a queue of 1,000 messages or more has grown between two checks that are ten seconds apart. A
+// leaving node gives its queues one second to empty.
 package pubsub

@@ -37,12 +37,13 @@ func (t Topic[M]) decoder() topics.Decoder {
 type payload struct {
 	message any
 	header  map[string]string
+	size    int64          // in bytes; 0 until it is needed
 	decoder topics.Decoder // the one that made decoded; nil if there is nothing to share
 	decoded any
 }
 
 // tell sends a message to a local subscriber. It decodes the message for a subscriber of a JSON topic.
-func (h *mediator) tell(to *pa.PID, name string, p *payload) {
+func (h *mediator) tell(to *pa.PID, b *backlog, name string, p *payload) {
 	m := p.message
 	if data, ok := m.([]byte); ok {
 		if d, ok := h.decoders.Load(decoderKey{name, to.Id}); ok {
@@ -52,6 +53,11 @@ func (h *mediator) tell(to *pa.PID, name string, p *payload) {
 				return
 			}
 		}
+	}
+	if !b.admit(p) {
+		h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id)
+		h.sys.DeadLetter(to, nil, m, errSlowSubscriber)
+		return
 	}
 	h.sys.Proto().Root.Send(to, topics.Wrap(m, p.header)) // each receiver owns its headers
 }

@@ -83,14 +83,16 @@ type group struct {
 	remote map[string]int             // by the address of another node: how many it has
 	cached atomic.Pointer[recipients] // nil = not known since the last change
 
-	localMarks map[string]mark // by id, for resumed subscriptions only
-	nodeMarks  map[string]mark // by address: the highest seen
+	backlogs   map[string]*backlog // of the local subscribers, by id
+	localMarks map[string]mark     // by id, for resumed subscriptions only
+	nodeMarks  map[string]mark     // by address: the highest seen
 }
 
 // recipients are the targets of a broadcast: the local subscribers and the mediators of other nodes.
 type recipients struct {
 	local, nodes          []*pa.PID
-	localMarks, nodeMarks []mark // parallel to local and nodes
+	localMarks, nodeMarks []mark     // parallel to local and nodes
+	backlogs              []*backlog // parallel to local
 }
 
 // recipients returns the cached targets. Callers hold the mediator's lock, for reading at least.
@@ -98,9 +100,9 @@ func (g *group) recipients(topic string) *recipients {
 	if a := g.cached.Load(); a != nil {
 		return a
 	}
-	a := &recipients{local: g.local.Values(), localMarks: make([]mark, g.local.Len())}
+	a := &recipients{local: g.local.Values(), localMarks: make([]mark, g.local.Len()), backlogs: make([]*backlog, g.local.Len())}
 	for i, who := range a.local {
-		a.localMarks[i] = g.localMarks[who.Id]
+		a.localMarks[i], a.backlogs[i] = g.localMarks[who.Id], g.backlogs[who.Id]
 	}
 	for address := range g.remote { // order: each gets the message by itself
 		a.nodes = append(a.nodes, broadcastPID(address, topic, g.nodeMarks[address]))
@@ -227,6 +229,9 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 	if ref, err := actor.ParseRef[any](h.sys, s.ref); err == nil && t.all[s] != (new != nil) {
 		before := len(t.all)
 		t.change(s, ref.PID(), new != nil, h.sys.Address())
+		if who := ref.PID(); new != nil && who.Address == h.sys.Address() {
+			t.groups[s.group].backlogs[who.Id] = &backlog{mailboxLen: h.sys.MailboxLen(who)}
+		}
 		if new != nil && new.Value != "" {
 			t.groups[s.group].addMark(ref.PID(), parseMark(new.Value), h.sys.Address())
 		}
@@ -247,7 +252,7 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	g := t.groups[s.group]
 	if g == nil {
-		g = &group{local: new(btree.Map[string, *pa.PID]), remote: map[string]int{}}
+		g = &group{local: new(btree.Map[string, *pa.PID]), remote: map[string]int{}, backlogs: map[string]*backlog{}}
 		t.groups[s.group] = g
 	}
 	g.cached.Store(nil)
@@ -263,6 +268,7 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	case who.Address == self:
 		g.local.Delete(who.Id)
 		delete(g.localMarks, who.Id)
+		delete(g.backlogs, who.Id)
 	default:
 		g.remote[who.Address]--
 		if g.remote[who.Address] == 0 {

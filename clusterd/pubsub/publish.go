@@ -134,7 +134,7 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 
 // deliver puts a message into the mailboxes of this node's subscribers.
 func (h *mediator) deliver(name string, d delivery) {
-	var p payload
+	p := payload{size: d.size}
 	p.message, p.header = topics.Unwrap(d.message)
 	if d.group != "" {
 		h.deliverToGroup(name, d, &p)
@@ -148,7 +148,7 @@ func (h *mediator) deliver(name string, d delivery) {
 	h.mu.RUnlock()
 	for i, who := range here.local {
 		if d.maxMark == 0 || here.localMarks[i] <= d.maxMark {
-			h.tell(who, name, &p)
+			h.tell(who, here.backlogs[i], name, &p)
 		}
 	}
 }
@@ -165,8 +165,18 @@ func (h *mediator) deliverToGroup(name string, d delivery, p *payload) {
 	case isMediator(who):
 		h.sys.Proto().Root.Send(who, topics.Relayed(h.sys, d.message))
 	default:
-		h.tell(who, name, p)
+		h.tell(who, h.backlogOf(name, d.group, who), name, p)
 	}
+}
+
+// backlogOf returns the backlog of a local member of a group, or nil if it has left.
+func (h *mediator) backlogOf(name, group string, who *pa.PID) *backlog {
+	h.mu.RLock()
+	defer h.mu.RUnlock()
+	if t := h.topics[name]; t != nil && t.groups[group] != nil {
+		return t.groups[group].backlogs[who.Id]
+	}
+	return nil
 }
 
 func (h *mediator) deadLetter(name string, msg any, reason error) {

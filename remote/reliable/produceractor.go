@@ -31,6 +31,9 @@ type (
 	tick         struct{}
 )
 
+// ExemptFromLimit makes it a mailbox.Exempt: its permit already bounds the offers.
+func (*offer) ExemptFromLimit() {}
+
 // toldOffer is the offer of TrySend. Nobody waits for its outcome, so its loss is a dead letter.
 type toldOffer struct {
 	offer

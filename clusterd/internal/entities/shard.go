@@ -68,7 +68,15 @@ func (s *shard) MayAct() bool { return s.rt.backend.MayServe(s.index) && !s.rt.g
 
 // HasRoom implements router.Home.
 func (s *shard) HasRoom(kind string, msg any, factor int) bool {
-	return shardstate.IsTyped(kind) || s.calls.hasRoom(s.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
+	if shardstate.IsTyped(kind) {
+		return true
+	}
+	if gauge := s.rt.sys.Memory(); gauge.Full() && factor == 1 { // a former primary has accepted the others
+		if queue, _ := s.calls.sample(time.Time{}); gauge.Refuses(queue.Queued) {
+			return false
+		}
+	}
+	return s.calls.hasRoom(s.rt.kinds[kind], pa.UnwrapEnvelopeMessage(msg), factor)
 }
 
 // Take implements router.Home.

@@ -18,7 +18,7 @@ const memoryFactor, volatileMemoryFactor = 4, 8
 type memoryUse struct {
 	// needed is the sum of localShard.memory.
 	needed atomic.Int64
-	// full is set from when needed reaches Config.MemoryLimit until it is 5% below it.
+	// full is set from when needed reaches the limit until it is 5% below it.
 	full atomic.Bool
 }
 
@@ -33,9 +33,15 @@ func (dr *Driver) setReplicaMemory(shard uint32, heapBytes int) {
 	l.memory = needed
 }
 
-// checkMemory informs the groups when the node reaches its memory limit, or has memory again.
+// checkMemory informs the groups when the node reaches its memory limit, or has memory again. Without
+// Config.MemoryLimit, the limit of the process applies while the live heap is near it.
 func (dr *Driver) checkMemory(now time.Time) {
 	limit, needed, wasFull := dr.cfg.MemoryLimit, dr.memory.needed.Load(), dr.memory.full.Load()
+	if gauge := dr.sys.Memory(); limit == 0 && gauge.Full() {
+		// The shards stop growing only if they are a cause, and not for a slow actor beside them.
+		_, process := gauge.Reading()
+		limit = int64(process)
+	}
 	full := limit > 0 && (needed >= limit || wasFull && needed >= limit-limit/20)
 	if full == wasFull {
 		return

@@ -17,10 +17,10 @@ import (
 //	$entity/HOPS/EPOCH/ORIGIN//KIND/ID/
 //
 // HOPS is the number of times the message has been forwarded, EPOCH is the slot's epoch as the last sender
-// knows it, and ORIGIN identifies the first sender. All three are in hex. The part after the double slash
-// is constant for an entity. Package remote chooses the connection by it, so one node's messages to an
-// entity stay in order. Its barrier waits only if HOPS is 1. The final slash keeps an id that ends in #123
-// from being mistaken for one with a UID.
+// knows it, and ORIGIN identifies the first sender, or is 0 for a message from a moved mailbox. All three are
+// in hex. The part after the double slash is constant for an entity. Package remote chooses the connection
+// by it, so one node's messages to an entity stay in order. Its barrier waits only if HOPS is 1. The final
+// slash keeps an id that ends in #123 from being mistaken for one with a UID.
 //
 // The sender appends the UID of the slot's home, which the receiving system checks and removes. Otherwise
 // a restarted node would forward its predecessor's messages after later ones have taken the new route.
@@ -45,7 +45,8 @@ type target struct {
 	kind, id string
 	hops     int
 	epoch    uint64 // 0 for a local sender
-	origin   uint32 // see originOf; 0 for a local sender
+	origin   uint32 // see originOf; 0 for a local sender, and for a moved mailbox
+	requeued bool   // the message comes from the mailbox of an entity that has stopped here
 	admitted bool   // this node has accepted the message into a queue that may be bounded
 }
 

@@ -113,6 +113,9 @@ func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 // retryable reports whether a Send is retried after err. The transport learns of a removal a moment before
 // the table does.
 func (r *Router) retryable(k key, err error, waited time.Duration) bool {
+	if err == errNoMemoryToStart { // no queue is emptying, so the wait might never end
+		return false
+	}
 	limit, _ := r.owner(k).bufferTimeout(k.kind)
 	return errors.Is(err, actor.ErrMailboxFull) || errors.Is(err, actor.ErrNodeRemoved) && waited < limit
 }

@@ -205,6 +205,8 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 		return errMaxQueue
 	case r.lacksParkingRoom(q):
 		return ErrFull
+	case r.memory.Full() && !h.to.isMoved():
+		return r.checkMemory(q)
 	}
 	return nil
 }
@@ -274,7 +276,7 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 		if !fresh(h) {
 			h.to.hops = min(h.to.hops, 1)
 		}
-		h.to.hops = min(h.to.hops, maxHops-1)
+		h.to.hops, h.to.requeued = min(h.to.hops, maxHops-1), h.requeued
 		urgent = urgent || min(time.Since(h.arrivedAt), time.Since(since)) >= limit-2*sweepInterval
 		if urgent {
 			r.forward(o, rt, h.to, h.msg)

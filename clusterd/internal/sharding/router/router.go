@@ -9,6 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/memlimit"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -18,6 +19,7 @@ import (
 type Router struct {
 	ProcessFunc // nil; supplies the process methods other than SendUserMessage
 	sys         *actor.System
+	memory      *memlimit.Gauge
 	self        string // this node's address
 	origin      uint32 // see originOf
 	table       table
@@ -70,7 +72,7 @@ func getOrCreate(sys *actor.System, poke func()) *Router {
 	if r := Of(sys); r != nil {
 		return r
 	}
-	r := &Router{sys: sys, self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
+	r := &Router{sys: sys, memory: sys.Memory(), self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
 	r.Meter = meter.New(r.self)
 	r.bindNode()
 	r.flushes.inflight = map[uint64]*queue{}
@@ -220,7 +222,7 @@ func (r *Router) deliverOrLocate(k key, id string, t target, msg any) (_ *route,
 	if s != nil {
 		q = s.queues[id]
 	}
-	if s != nil && s.state == here && o.tryDeliver(s, q, t, msg) {
+	if s != nil && s.state == here && !(r.memory.Full() && r.hasBacklog(q)) && o.tryDeliver(s, q, t, msg) {
 		r.checkEpoch(t, k, msg)
 		return nil, true
 	}
@@ -264,6 +266,9 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 		if env, ok := msg.(*pa.MessageEnvelope); ok {
 			r.sys.SetAskTarget(env.Sender, rt.node)
 		}
+	}
+	if t.requeued {
+		t.origin = 0 // see [target.isMoved]
 	}
 	t.hops++
 	if t.admitted {

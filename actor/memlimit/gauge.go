@@ -1,0 +1,68 @@
+// Package memlimit tells an actor system when its process is near its memory limit. Applications do not
+// need it; the documentation of actor.System describes the effect.
+//
+// The limit is GOMEMLIMIT. Without it, the limit is 90% of the memory of the container or machine, which is
+// known on Linux only. It then also becomes the runtime's soft limit as soon as the heap could outgrow it
+// before the next collection.
+//
+// Only the live heap after a collection counts, so garbage never causes a refusal. Memory outside the Go
+// heap does not count either.
+//
+// It is for Pando's own packages.
+package memlimit
+
+import (
+	"sync"
+	"sync/atomic"
+)
+
+const (
+	// A gauge is full from fullPercent of the limit until the heap falls below clearPercent. The rest is for
+	// the garbage collector, and for what is accepted before the next collection.
+	fullPercent, clearPercent = 75, 70
+	// longestBacklog is the result of [Gauge.MaxBacklog] at fullPercent.
+	longestBacklog = 128
+)
+
+// Gauge compares a live heap with its limit. The zero Gauge has no limit. It is safe for concurrent use.
+type Gauge struct {
+	maxBacklog atomic.Int32
+
+	mu          sync.Mutex
+	live, limit uint64
+}
+
+// Full reports whether the heap is near the limit. It costs one atomic load.
+func (g *Gauge) Full() bool { return g.maxBacklog.Load() != 0 }
+
+// MaxBacklog returns how many messages may wait for a receiver while the gauge is full, and otherwise 0.
+// It falls to 1 as the heap approaches the limit, because a few large messages can fill the rest.
+func (g *Gauge) MaxBacklog() int { return int(g.maxBacklog.Load()) }
+
+// Refuses reports whether a receiver for which so many messages wait must refuse another.
+func (g *Gauge) Refuses(waiting int) bool {
+	n := g.MaxBacklog()
+	return n != 0 && waiting >= n
+}
+
+// Reading returns the last values given to [Gauge.Set], in bytes.
+func (g *Gauge) Reading() (live, limit uint64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.live, g.limit
+}
+
+// Set records a measurement, in bytes. A limit of 0 means none. Tests call it on the gauge of a system that
+// runs in virtual time.
+func (g *Gauge) Set(live, limit uint64) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.live, g.limit = live, limit
+	percent := 100 * float64(live) / float64(max(limit, 1))
+	if limit == 0 || percent < clearPercent || percent < fullPercent && !g.Full() {
+		g.maxBacklog.Store(0)
+		return
+	}
+	free := (100 - percent) / (100 - fullPercent)
+	g.maxBacklog.Store(int32(max(1, min(free, 1)*longestBacklog)))
+}

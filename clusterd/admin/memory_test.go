@@ -1,0 +1,66 @@
+package admin
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/sharding"
+)
+
+func TestFullMemoryNamesItsCause(t *testing.T) {
+	sleeper := actor.Func(func(_ *actor.Context[time.Duration], d time.Duration) error { time.Sleep(d); return nil })
+	rooms := actor.NewKind("room", func(string) actor.Behavior[time.Duration] { return sleeper() })
+	for name, c := range map[string]struct {
+		receiver            func(n *clusterd.Node, i int) actor.Ref[time.Duration]
+		text, remedy, wrong string
+	}{
+		"many entities": {
+			func(n *clusterd.Node, i int) actor.Ref[time.Duration] { return sharding.Ref(n, rooms, fmt.Sprint(i)) },
+			"the kind room has the most in-memory entities (300)", "sharding.AtMost or sharding.PassivateAfter", "faster",
+		},
+		"slow entity": {
+			func(n *clusterd.Node, _ int) actor.Ref[time.Duration] { return sharding.Ref(n, rooms, "lobby") },
+			"messages are waiting for room", "make that receiver faster", "AtMost",
+		},
+		"slow actor": {
+			func(n *clusterd.Node, _ int) actor.Ref[time.Duration] {
+				_, _ = actor.Spawn(n.System(), "slow", sleeper) // the name is taken after the first call
+				return actor.RefOf[time.Duration](n.System(), n.System().Proto().NewLocalPID("slow"))
+			},
+			"messages are waiting for an actor that accepts time.Duration", "make that receiver faster", "AtMost",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 1, func(int) clusterd.Config {
+				return clusterd.Config{Services: []clusterd.Service{sharding.Host(rooms)}}
+			}, func(k *clustertest.Kit) {
+				n := k.Node(1)
+				for i := range 300 {
+					c.receiver(n, i).Tell(100 * time.Millisecond)
+				}
+				time.Sleep(6 * time.Second)
+				if found := memoryFindings(n, Memory{}); found != nil {
+					k.T.Errorf("below the limit: got %+v", found)
+				}
+				n.System().Memory().Set(80<<20, 100<<20)
+				c.receiver(n, 0).Tell(0)
+				var text, remedy string
+				for _, p := range newMonitor(n).overview().Problems {
+					if p.Code == health.MemoryHigh.Code {
+						text, remedy = p.Text, p.Remedy
+					}
+				}
+				if !strings.Contains(text, "80 of 100 MB") || !strings.Contains(text, c.text) || !strings.Contains(remedy, c.remedy) || strings.Contains(remedy, c.wrong) {
+					k.T.Errorf("got %q and %q, want %q and %q", text, remedy, c.text, c.remedy)
+				}
+				time.Sleep(time.Minute)
+			})
+		})
+	}
+}

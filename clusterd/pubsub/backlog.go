@@ -1,0 +1,73 @@
+package pubsub
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/topics"
+)
+
+const (
+	// maxBacklogBytes bounds the publications of one topic in one mailbox. Subscribers share a publication,
+	// so several slow ones take little more memory than one.
+	maxBacklogBytes = 128 << 20
+	// minBacklog is the length of a mailbox from which publications are measured, which most never are.
+	minBacklog = 8
+	// batchBytes is the precision of a backlog.
+	batchBytes = 256 << 10
+)
+
+var errSlowSubscriber = fmt.Errorf("%w: %d MiB of publications are waiting for the subscriber", actor.ErrMailboxFull, maxBacklogBytes>>20)
+
+// backlog estimates the bytes that a subscription has in its actor's mailbox. If n messages wait there, it
+// assumes that they are the last n publications. It is safe for concurrent use.
+type backlog struct {
+	mailboxLen func() int // nil if the mailbox is not visible
+
+	mu      sync.Mutex
+	batches []batch // oldest first
+	total   batch
+}
+
+// batch is a run of consecutive publications.
+type batch struct {
+	count int
+	bytes int64
+}
+
+// admit counts a publication, or returns false if the subscriber is too far behind. b may be nil.
+func (b *backlog) admit(p *payload) bool {
+	if b == nil || b.mailboxLen == nil {
+		return true
+	}
+	waiting := b.mailboxLen()
+	if waiting >= minBacklog && p.size == 0 {
+		p.size = deliveryBytes + topics.SizeOf(p.message)
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.forgetHandled(waiting)
+	if waiting < minBacklog {
+		return true
+	}
+	if b.total.bytes >= maxBacklogBytes {
+		return false
+	}
+	if n := len(b.batches); n == 0 || b.batches[n-1].bytes >= batchBytes {
+		b.batches = append(b.batches, batch{})
+	}
+	b.batches[len(b.batches)-1].add(1, p.size)
+	b.total.add(1, p.size)
+	return true
+}
+
+// forgetHandled drops the batches that are older than the last waiting publications.
+func (b *backlog) forgetHandled(waiting int) {
+	for len(b.batches) > 0 && b.total.count-b.batches[0].count >= waiting {
+		b.total.add(-b.batches[0].count, -b.batches[0].bytes)
+		b.batches = b.batches[1:]
+	}
+}
+
+func (b *batch) add(count int, bytes int64) { b.count, b.bytes = b.count+count, b.bytes+bytes }
