@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -39,23 +40,25 @@ func (m *clumsy) Receive(c *actor.Context[*text], line *text) error {
 	return m.mover.Receive(c, line)
 }
 
-// An entity that moves while it waits for its restart begins afresh, as after that restart.
-func TestFailedStateDoesNotMove(t *testing.T) {
-	inWorld(t, func(t *testing.T, w *world) {
-		kind := actor.NewKind("clumsy", func(string) actor.Behavior[*text] { return new(clumsy) })
-		a := w.start("a:1", hosting(kind)...)
-		w.decide(0)
-		w.settle()
-		for range 12 { // the pause before a restart outlasts the move
-			if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "fail"); err == nil {
-				t.Fatal("it has not failed")
+// An entity that moves while it waits for its restart has the same state as after that restart.
+func TestStateOfAFailedEntityInAMove(t *testing.T) {
+	for want, opts := range map[int][]Option{12: nil, 0: {WithSupervisor(actor.Backoff{})}} {
+		inWorld(t, func(t *testing.T, w *world) {
+			kind := actor.NewKind("clumsy", func(string) actor.Behavior[*text] { return new(clumsy) })
+			a := w.start("a:1", hostService[*text]{kind, opts})
+			w.decide(0)
+			w.settle()
+			for range 12 { // the pause before a restart outlasts the move
+				if _, err := tryAsk(t.Context(), ref(a, kind, "x"), "fail"); err == nil {
+					t.Fatal("it has not failed")
+				}
 			}
-		}
-		b := w.handOff(a, hosting(kind)...)
-		if got := w.ask(ref(b, kind, "x"), "read"); got != "" {
-			t.Errorf("the entity has %q, want nothing", got)
-		}
-	})
+			b := w.handOff(a, hostService[*text]{kind, opts})
+			if got := w.ask(ref(b, kind, "x"), "read"); strings.Count(got, "half done") != want {
+				t.Errorf("the entity has %q, want %d changes", got, want)
+			}
+		})
+	}
 }
 
 // panicky is a mover whose Snapshot panics.
