@@ -1,5 +1,5 @@
 // Package crashtest has only tests. They run nodes whose processes really die and are restarted: in an
-// entity handler, during a checkpoint or transfer of the embedded backend, or in a power cut:
+// entity handler, during a checkpoint or transfer of the embedded backend, one after another, or in a power cut:
 //
 //	PANDO_TEST_LONG=1 go test -v ./examples/internal/crashtest
 //

@@ -37,6 +37,7 @@ const (
 func TestMain(m *testing.M) {
 	runIfSet[node](nodeVariable)
 	runIfSet[storageNode](storageNodeVariable)
+	runIfSet[counterNode](counterNodeVariable)
 	m.Run()
 }
 
