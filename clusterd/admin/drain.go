@@ -26,9 +26,9 @@ type drainPart struct {
 	gaps func(Overview) (missing int, holders []string)
 }
 
-// drainParts returns the parts to drain, and a warning for each of the others. A part whose drain has begun
+// drainParts returns the parts to drain, and why the others cannot be drained. A part whose drain has begun
 // is never skipped, because the operator expects its copies.
-func drainParts(n *clusterd.Node) (parts []drainPart, warnings []string) {
+func drainParts(n *clusterd.Node) (parts []drainPart, obstacles []string) {
 	add := func(service string, p drainPart) {
 		var ok bool
 		if p.Service, ok = n.ServiceHandle().Attachment(service).(drain.Service); !ok || !hosts(n.Self(), service) {
@@ -39,14 +39,14 @@ func drainParts(n *clusterd.Node) (parts []drainPart, warnings []string) {
 			p.Obstacle = fmt.Sprintf("no other node can take them, since %d nodes would remain for %d replicas", others, p.Factor)
 		}
 		if p.Obstacle != "" && !p.Draining {
-			warnings = append(warnings, fmt.Sprintf("warning: its %s are not copied first, so keep its directory: %s", p.name, p.Obstacle))
+			obstacles = append(obstacles, fmt.Sprintf("its %s cannot be copied: %s", p.name, p.Obstacle))
 		} else {
 			parts = append(parts, p)
 		}
 	}
 	add("durable", drainPart{name: "shards", gaps: Overview.shardGaps})
 	add("ring", drainPart{name: "ring ranges", gaps: Overview.ringGaps})
-	return parts, warnings
+	return parts, obstacles
 }
 
 // drainFindings reports a drain of this node, which outlasts the command that began it.
@@ -84,17 +84,21 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 		return nil, err
 	}
 	self := h.node.Self()
-	parts, warnings := drainParts(h.node)
+	parts, obstacles := drainParts(h.node)
 	emptied := len(parts) > 0 && !slices.ContainsFunc(parts, func(p drainPart) bool { return !p.Draining || p.Left > 0 })
 	if self.Status != member.Up && !emptied && h.mayHaveReplicas() {
 		return nil, refuse(http.StatusConflict, "%s is not up, so it cannot copy its replicas; keep its directory and retry when it is up, or use leave", self.Address)
 	}
-	progress := drain.Progress{DryRun: dry, KeepDirectory: len(warnings) > 0, NoStore: len(parts) == 0 && !h.mayHaveReplicas()}
+	progress := drain.Progress{DryRun: dry, KeepDirectory: len(obstacles) > 0, NoStore: len(parts) == 0 && !h.mayHaveReplicas()}
 	if progress.KeepDirectory {
-		warnings = append(warnings, h.survey(r.Context()).pauseRisks(self.Address)...)
+		progress.Text = self.Address + ": " + strings.Join(obstacles, "; ") + "; add a node first, or use leave and keep its directory"
+		if dry {
+			return progress, nil
+		}
+		return nil, refuse(http.StatusConflict, "%s", progress.Text)
 	}
 	if dry {
-		progress.Text = strings.Join(append([]string{describeDrain(h.node, parts)}, warnings...), "; ")
+		progress.Text = describeDrain(h.node, parts)
 		return progress, nil
 	}
 	lines, lifetime := h.drainWaits(r, parts), drain.Lifetime
@@ -102,7 +106,7 @@ func (h *Handler) drain(r *http.Request) (any, error) {
 		lifetime += leavetime.Of(h.node.System()).HookLimit() // the node stays up while its first leave hooks run
 	}
 	h.extendDrain(r, parts, lifetime)
-	switch lines = append(lines, warnings...); {
+	switch {
 	case len(lines) > 0:
 		progress.Text = self.Address + ": " + strings.Join(lines, "; ")
 	case len(parts) > 0:

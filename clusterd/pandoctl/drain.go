@@ -22,8 +22,6 @@ func drainMember(ctx context.Context, c *call) error {
 	switch {
 	case err != nil:
 		return err
-	case stay && p.KeepDirectory:
-		return errors.New(p.Text)
 	case stay && p.NoStore:
 		return c.printEffect(admin.Effect{DryRun: c.dry, Text: c.args[0] + " has nothing to copy, and hands off its entities when it stops"})
 	case stay && c.dry:
@@ -40,7 +38,7 @@ func drainMember(ctx context.Context, c *call) error {
 	return leave(ctx, c)
 }
 
-// requestDrain starts or extends a drain.
+// requestDrain starts or extends a drain. It fails if some replicas cannot be copied.
 func requestDrain(ctx context.Context, c *call) (p drain.Progress, err error) {
 	values := c.values("at")
 	values.Set("dry-run", strconv.FormatBool(c.dry))
@@ -49,11 +47,13 @@ func requestDrain(ctx context.Context, c *call) (p drain.Progress, err error) {
 		return p, fmt.Errorf("%w: %s keeps running, and takes replicas again in %v unless you repeat the command", errInterrupted, c.args[0], drain.Lifetime)
 	case err == nil && p.Text == "":
 		err = c.notAdminError("/drain")
+	case err == nil && p.KeepDirectory:
+		err = errors.New(p.Text)
 	}
 	return p, err
 }
 
-// awaitDrain prints the progress until the drain is done. It fails rather than copy less than it began to.
+// awaitDrain prints the progress until the drain is done.
 func awaitDrain(ctx context.Context, c *call, last drain.Progress) error {
 	fmt.Fprintln(c.errs, sanitize(last.Text))
 	for !last.Done {
@@ -67,8 +67,6 @@ func awaitDrain(ctx context.Context, c *call, last drain.Progress) error {
 			return err
 		case err != nil:
 			return fmt.Errorf("%w; %s is not drained yet: keep its directory, and repeat the command within %v, or it takes replicas again", err, c.args[0], drain.Lifetime)
-		case p.KeepDirectory && !last.KeepDirectory:
-			return fmt.Errorf("the drain cannot continue: %s", p.Text)
 		case p.Text != last.Text:
 			fmt.Fprintln(c.errs, sanitize(p.Text))
 		}

@@ -269,13 +269,17 @@ func TestStopsDuringADrain(t *testing.T) {
 	})
 }
 
-func TestDrainWithoutASpareNodeLeaves(t *testing.T) {
+func TestDrainWithoutASpareNodeFails(t *testing.T) {
 	runFleet(t, 3, talliesOn, func(f *fleet) {
-		f.says(true, "no other node can take", "drain n3:1 -dry-run")
-		f.want(1, "no other node can take", "drain", "n3:1", "-no-leave")
-		f.want(0, "no other node can take", "drain", "n3:1")
-		<-f.Node(3).Done()
-		f.checkCopies()
+		const want = "no other node can take them, since 2 nodes would remain for 3 replicas; add a node first, or use leave"
+		f.want(1, want, "drain", "n3:1", "-dry-run")
+		f.want(1, want, "drain", "n3:1", "-no-leave")
+		f.want(1, want, "drain", "n3:1")
+		time.Sleep(10 * time.Second)
+		f.says(false, "drained", "status")
+		if got := len(f.Up(1)); got != 3 {
+			f.T.Errorf("got %d members, want 3", got)
+		}
 	})
 }
 

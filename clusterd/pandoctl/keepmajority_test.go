@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -15,13 +16,13 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/remote/memnet"
 )
 
-const pauseWarning = "8 shards pause"
-
-func talliesKeepingMajority(s store.Store) clusterd.Service {
-	return hostTallies(durable.Config{Store: s})
-}
+const (
+	pauseWarning = "8 shards pause"
+	scalingIn    = "operating.md#scaling-in"
+)
 
 func hostTallies(cfg durable.Config) clusterd.Service {
 	cfg.Shards = fleetShards
@@ -38,9 +39,9 @@ func (f *fleet) bump(via int) (int, error) {
 }
 
 func TestCommandsKeepTheMajority(t *testing.T) {
-	for _, command := range []string{"leave", "drain", "down"} {
+	for _, command := range []string{"leave", "down"} {
 		t.Run(command, func(t *testing.T) {
-			runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+			runFleet(t, 3, talliesOn, func(f *fleet) {
 				f.says(false, "pause", command+" n3:1 -dry-run")
 				f.must("leave", "n3:1")
 				<-f.Node(3).Done()
@@ -68,8 +69,8 @@ func TestCommandsKeepTheMajority(t *testing.T) {
 	}
 }
 
-func TestNothingPausesByDefault(t *testing.T) {
-	runFleet(t, 3, talliesOn, func(f *fleet) {
+func TestShardsInMemoryDoNotPause(t *testing.T) {
+	runFleet(t, 3, func(store.Store) clusterd.Service { return hostTallies(durable.Config{}) }, func(f *fleet) {
 		f.must("leave", "n3:1")
 		f.says(false, "pause", "leave n2:1")
 		if got, err := f.bump(1); got != 1 || err != nil {
@@ -78,8 +79,59 @@ func TestNothingPausesByDefault(t *testing.T) {
 	})
 }
 
+func TestTwoNodesExplainTheirPause(t *testing.T) {
+	runFleet(t, 2, func(s store.Store) clusterd.Service { return hostTallies(durable.Config{Store: s, Expect: 2}) }, func(f *fleet) {
+		f.want(1, pauseWarning, "safe-to-stop", "n2:1")
+		f.want(1, scalingIn, "safe-to-stop", "n2:1")
+		f.must("leave", "n2:1")
+		time.Sleep(30 * time.Second)
+		f.want(1, "unless a majority of its replicas is running", "status")
+		f.want(1, scalingIn, "status")
+	})
+}
+
+// The steps are those of "Scaling in" in docs/operations/operating.md.
+func TestScalingIn(t *testing.T) {
+	for _, remaining := range []int{1, 2} {
+		replicas := 3
+		runFleet(t, 3, func(s store.Store) clusterd.Service {
+			return hostTallies(durable.Config{Store: s, Replicas: replicas, Expect: 3})
+		}, func(f *fleet) {
+			bump := func(want int) {
+				if got, err := f.bump(1); got != want || err != nil {
+					f.T.Fatalf("%d nodes: got %d, %v, want %d", remaining, got, err, want)
+				}
+			}
+			bump(1)
+			f.must("shutdown")
+			for i := 1; i <= 3; i++ {
+				<-f.Node(i).Done()
+			}
+			replicas = remaining
+			f.network = memnet.New() // for the new admin services
+			for i := 1; i <= 3; i++ {
+				f.Restart(i)
+				f.servers = append(f.servers, f.serve(i, admin.Config{}))
+			}
+			f.Settle()
+			bump(2)
+			for i := 3; i > remaining; i-- {
+				f.remove(i, 1)
+				<-f.Node(i).Done()
+			}
+			bump(3)
+			f.Eventually("status reports no problem", func() bool {
+				code, _ := f.do(f.T.Context(), io.Discard, "status")
+				return code == 0
+			})
+			f.Restart(1)
+			bump(4)
+		})
+	}
+}
+
 func TestUnreadyNodeNamesShardsWithoutPrimary(t *testing.T) {
-	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+	runFleet(t, 3, talliesOn, func(f *fleet) {
 		for i := 3; i >= 1; i-- {
 			f.must("leave", f.Address(i))
 			<-f.Node(i).Done()
@@ -120,7 +172,7 @@ func TestStatusAsJSONHasTheProblems(t *testing.T) {
 
 // A leave hook stands for the HTTP server, which finishes its requests.
 func TestStoppingNodeGivesUpCallsToPausedShards(t *testing.T) {
-	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+	runFleet(t, 3, talliesOn, func(f *fleet) {
 		f.must("leave", "n3:1")
 		f.must("leave", "n2:1")
 		result := make(chan error, 1)
@@ -149,7 +201,7 @@ func TestStoppingNodeGivesUpCallsToPausedShards(t *testing.T) {
 }
 
 func TestShutdownKeepsTheLastWrites(t *testing.T) {
-	runFleet(t, 3, talliesKeepingMajority, func(f *fleet) {
+	runFleet(t, 3, talliesOn, func(f *fleet) {
 		f.must("leave", "n3:1")
 		for i := 1; i <= 2; i++ {
 			f.Node(i).OnLeave(clusterd.BeforeLeave, "save", func(context.Context) error {

@@ -106,13 +106,10 @@ export class Command {
   async drain() {
     const { question, values } = this;
     const open = () => question === this.question && $("command").open;
-    let first;
     while (open()) {
       const progress = await this.post("drain", values, false);
       if (progress.error) return progress;
       if (!open()) break;
-      first ??= progress;
-      if (progress.keep_directory && !first.keep_directory) return { error: `The drain cannot continue: ${progress.text}` };
       if (progress.done) {
         const left = await this.post("leave", values, false);
         return left.error ? left : { text: `${progress.text}; ${left.text}` };
@@ -127,6 +124,7 @@ export class Command {
   async post(name, values, dry) {
     const level = name === "loglevel" && { level: $("command-form").elements.level.value };
     const answer = await post(name, { ...values, ...level, "dry-run": dry });
+    if (answer.keep_directory) return { error: answer.text };
     return answer.status === 401 ? { error: "Wrong token. Press Lock, and enter the PANDO_TOKEN that all nodes must share." } : answer;
   }
 }

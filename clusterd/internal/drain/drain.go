@@ -34,7 +34,7 @@ type Progress struct {
 	Text   string `json:"text"`
 	// Done means that there is nothing more to wait for before the node leaves.
 	Done bool `json:"done"`
-	// KeepDirectory means that some replicas are not copied. Text gives the reason.
+	// KeepDirectory means that some replicas cannot be copied, so the drain must fail. Text gives the reason.
 	KeepDirectory bool `json:"keep_directory"`
 	// NoStore means that the node takes no replicas, whether it is drained or not.
 	NoStore bool `json:"no_store,omitempty"`
