@@ -136,16 +136,12 @@ func TestHostThatLeftVotesUntilItIsReplaced(t *testing.T) {
 	})
 }
 
-func TestSecondLeaveShrinksOnlyShardsWithoutMajority(t *testing.T) {
+func TestSecondLeaveKeepsVotersThatAreNotReplacedInTime(t *testing.T) {
 	(&slowCopyCluster{nodes: 5}).run(t, func(k *clustertest.Kit) {
-		before := tableOf(k, 1)
 		mustLeave(k, 5)
 		mustLeave(k, 4)
-		for i, r := range tableOf(k, 1) {
-			if lostTwo := holdsReplica(k, before[i], 4) && holdsReplica(k, before[i], 5); !lostTwo && r.Voters != 3 {
-				k.T.Errorf("got %+v from %+v, want 3 voters", r, before[i])
-			}
-		}
+		wantVoters(k, 1, 3)
+		k.Restart(5)
 		bumps(k, 1, 20, 2)
 	})
 }
@@ -232,7 +228,7 @@ func TestRebootedHostStillVotes(t *testing.T) {
 }
 
 // The level is chosen per message, so the coordinator cannot tell it from the kinds.
-func TestLevelAllWaitsOnlyForRebuildAfterALeave(t *testing.T) {
+func TestLevelAllWaitsForAReplacementAfterALeave(t *testing.T) {
 	kind := script{receive: func(c *durable.Context, state *int64, m int64) error {
 		*state += m
 		c.Level(durable.All)
@@ -241,8 +237,16 @@ func TestLevelAllWaitsOnlyForRebuildAfterALeave(t *testing.T) {
 	}}.kind("everywhere")
 	for _, nodes := range []int{3, 4} {
 		t.Run(fmt.Sprint(nodes, " nodes"), func(t *testing.T) {
-			(&slowCopyCluster{nodes: nodes, kinds: []durable.AnyKind{kind}}).run(t, func(k *clustertest.Kit) {
+			c := &slowCopyCluster{nodes: nodes, kinds: []durable.AnyKind{kind}}
+			c.run(t, func(k *clustertest.Kit) {
 				mustLeave(k, 3)
+				if nodes == 3 {
+					if _, err := askNumber(durable.Ref(k.Node(1), kind, "early"), 1, time.Minute); err == nil {
+						k.T.Error("two of three replicas have acknowledged a write at All")
+					}
+					c.slow.Store(false)
+					k.Add()
+				}
 				deadline := time.Now().Add(18 * time.Second)
 				for i := range 20 {
 					if _, err := askNumber(durable.Ref(k.Node(1), kind, fmt.Sprint(i)), 1, time.Until(deadline)); err != nil {

@@ -2,6 +2,7 @@ package durable_test
 
 import (
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"time"
@@ -68,14 +69,25 @@ func TestTwoOfThreeDisksSurviveStopsInTurn(t *testing.T) {
 	}
 }
 
-func TestShardsInMemoryShrinkToOneNode(t *testing.T) {
-	clustertest.Run(t, 3, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, Counter)}}
+func TestPauseIsExplainedInTheLog(t *testing.T) {
+	d, log := new(disks), new(warningLog)
+	clustertest.Run(t, 3, func(i int) clusterd.Config {
+		cfg := appHosts(d, 3, durable.Config{})(i)
+		cfg.Logger = slog.New(slog.NewTextHandler(log, nil))
+		return cfg
 	}, func(k *clustertest.Kit) {
+		const advice = "operating.md#scaling-in"
 		settled(k, 3, 1, 2, 3)
-		bumps(k, 3, 20, 1)
-		leave(k, 1, 2)
-		bumps(k, 3, 20, 2)
+		leave(k, 1)
+		if got := log.with(advice); len(got) > 0 {
+			k.T.Errorf("got %q while two nodes serve", got)
+		}
+		leave(k, 2)
+		for _, warning := range []string{"shards pause without this node", "shards have no primary"} {
+			if len(log.with(warning, "majority", advice)) == 0 {
+				k.T.Errorf("no warning %q gives the reason and the advice", warning)
+			}
+		}
 	})
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -26,14 +27,21 @@ func leave(k *clustertest.Kit, nodes ...int) {
 	}
 }
 
-// TestShardsShrinkWithTheCluster: the last of three nodes serves everything, and the
+// inMemory configures hosts without stores.
+func inMemory(shards int) func(int) clusterd.Config {
+	return func(int) clusterd.Config {
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(durable.Config{Shards: shards}, Counter)}}
+	}
+}
+
+// TestShardsInMemoryShrinkWithTheCluster: the last of three nodes serves everything, and the
 // others come back to it.
-func TestShardsShrinkWithTheCluster(t *testing.T) {
-	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+func TestShardsInMemoryShrinkWithTheCluster(t *testing.T) {
+	clustertest.Run(t, 3, inMemory(8), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
 		leave(k, 3)
-		wantVoters(k, 1, 3)
+		wantVoters(k, 1, 2)
 		bumps(k, 1, 20, 2)
 		leave(k, 2)
 		wantVoters(k, 1, 1)
@@ -47,11 +55,31 @@ func TestShardsShrinkWithTheCluster(t *testing.T) {
 	})
 }
 
+func TestLeavesDropOnlyReplicasInMemory(t *testing.T) {
+	d := new(disks)
+	clustertest.Run(t, 4, func(i int) clusterd.Config {
+		cfg := durable.Config{Shards: 8, Replicas: 4}
+		if i <= 3 {
+			cfg.Store = d.of(i)
+		}
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{durable.Host(cfg, Counter)}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 4, 1, 2, 3, 4)
+		leave(k, 3)
+		wantVoters(k, 1, 4)
+		leave(k, 4)
+		wantVoters(k, 1, 3)
+		bumps(k, 1, 20, 1)
+		leave(k, 2)
+		wantPause(k, 1)
+	})
+}
+
 // TestLeaveWithoutReplicasOrPrimaries checks that a node with nothing to hand over does not wait for
 // the only node that has the shards.
 func TestLeaveWithoutReplicasOrPrimaries(t *testing.T) {
-	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
-		settled(k, 3, 1, 2, 3)
+	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8, Replicas: 1, Expect: 3}), func(k *clustertest.Kit) {
+		settled(k, 1, 1, 2, 3)
 		leave(k, 1, 2)
 		bumps(k, 3, 20, 1)
 		k.Kill(3)
@@ -68,19 +96,26 @@ func TestLeaveWithoutReplicasOrPrimaries(t *testing.T) {
 		}
 		k.Restart(2)
 		k.Restart(3)
-		settled(k, 3, 1, 2, 3)
+		settled(k, 1, 1, 2, 3)
 		bumps(k, 1, 20, 2)
 	})
 }
 
 // TestConcurrentLeaves: six of nine leave together, then two of three.
 func TestConcurrentLeaves(t *testing.T) {
-	clustertest.Run(t, 9, hosts(new(disks), durable.Config{Shards: 16}), func(k *clustertest.Kit) {
+	host := hosts(new(disks), durable.Config{Shards: 16})
+	clustertest.Run(t, 9, func(i int) clusterd.Config {
+		cfg := host(i)
+		cfg.Seeds = []string{"n1:1", "n8:1"}
+		return cfg
+	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3, 4, 5, 6, 7, 8, 9)
 		bumps(k, 1, 40, 1)
 		together(k, 1, 2, 3, 4, 5, 6)
 		bumps(k, 8, 40, 2)
 		together(k, 7, 9)
+		wantPause(k, 8)
+		k.Restart(9)
 		bumps(k, 8, 40, 3)
 	})
 }
@@ -88,7 +123,7 @@ func TestConcurrentLeaves(t *testing.T) {
 // TestConsecutiveLeaves: the second leaves as soon as the first is gone, while the groups
 // still count on that one.
 func TestConsecutiveLeaves(t *testing.T) {
-	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 64}), func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, inMemory(64), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 100, 1)
 		for i := 1; i <= 2; i++ {
@@ -108,7 +143,7 @@ func TestConsecutiveLeaves(t *testing.T) {
 // are on their way to nodes that have just come, one of them over a slow link.
 func TestLeaveWhileOthersJoin(t *testing.T) {
 	for wait := time.Duration(0); wait < longtest.Pick(250*time.Millisecond, time.Second); wait += 250 * time.Millisecond {
-		clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+		clustertest.Run(t, 3, inMemory(8), func(k *clustertest.Kit) {
 			settled(k, 3, 1, 2, 3)
 			bumps(k, 1, 20, 1)
 			leave(k, 3, 2)
@@ -126,11 +161,11 @@ func TestLeaveWhileOthersJoin(t *testing.T) {
 }
 
 // TestLeaveWhileACopyIsFilled: a node does not wait until its last time to leave for a new
-// copy that takes long. One that stays and has everything goes on alone.
+// copy that takes long.
 func TestLeaveWhileACopyIsFilled(t *testing.T) {
 	var slow atomic.Bool
 	d := new(disks)
-	d.of(3).Fault = func([]store.Op, bool) error {
+	d.of(4).Fault = func([]store.Op, bool) error {
 		if slow.Load() {
 			time.Sleep(10 * time.Second)
 		}
@@ -139,16 +174,14 @@ func TestLeaveWhileACopyIsFilled(t *testing.T) {
 	clustertest.Run(t, 3, hosts(d, durable.Config{Shards: 8}), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
-		leave(k, 3, 2)
+		k.Add()
 		slow.Store(true)
-		k.Restart(2)
-		k.Restart(3)
 		time.Sleep(5 * time.Second)
-		leave(k, 1)
+		mustHandOver(k, 1)
 		bumps(k, 2, 20, 2)
 		slow.Store(false)
-		settled(k, 2, 2, 3)
-		bumps(k, 3, 20, 3)
+		settled(k, 3, 2, 3, 4)
+		bumps(k, 4, 20, 3)
 	})
 }
 
@@ -157,7 +190,7 @@ func TestLeaveWhileACopyIsFilled(t *testing.T) {
 func TestLeaveWhileOwnReplicaIsFilling(t *testing.T) {
 	var slow atomic.Bool
 	d := new(disks)
-	d.of(3).Fault = func([]store.Op, bool) error {
+	d.of(4).Fault = func([]store.Op, bool) error {
 		if slow.Load() {
 			time.Sleep(10 * time.Second)
 		}
@@ -172,16 +205,11 @@ func TestLeaveWhileOwnReplicaIsFilling(t *testing.T) {
 	}, func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
-		leave(k, 3, 2) // the shards shrink to node 1
-		k.Restart(2)
-		settled(k, 2, 1, 2)
-		bumps(k, 1, 20, 2)
+		k.Add()
 		slow.Store(true)
-		k.Restart(3)
 		time.Sleep(5 * time.Second)
-		leave(k, 3)
-		leave(k, 2)
-		bumps(k, 1, 20, 3)
+		leave(k, 4, 3)
+		bumps(k, 1, 20, 2)
 	})
 	if strings.Contains(log.String(), "removed without leaving") {
 		t.Errorf("the others did not wait for its leave:\n%s", &log)
@@ -202,9 +230,9 @@ func together(k *clustertest.Kit, nodes ...int) {
 	all.Wait()
 }
 
-// TestLeaveAfterACrash: who leaves does not wait for the replicas of a crashed node.
+// TestLeaveAfterACrash: a leave in memory also drops the replicas of a crashed node.
 func TestLeaveAfterACrash(t *testing.T) {
-	clustertest.Run(t, 3, hosts(new(disks), durable.Config{Shards: 8}), func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, inMemory(8), func(k *clustertest.Kit) {
 		settled(k, 3, 1, 2, 3)
 		bumps(k, 1, 20, 1)
 		k.Kill(3)

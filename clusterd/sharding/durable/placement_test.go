@@ -166,60 +166,21 @@ func TestPlanStandsWhileOthersComeAndGo(t *testing.T) {
 	})
 }
 
-// TestNewCoordinatorLearnsOfDepartedHosts: no host can take the place of a store that is gone
-// for good, and only other hosts than the coordinator have seen it go. It votes no more, or what
-// is at All would wait forever.
-func TestNewCoordinatorLearnsOfDepartedHosts(t *testing.T) {
-	for name, kinds := range map[string][]durable.AnyKind{"its own disk was replaced": nil, "another host has left": {counterAtAll()}} {
-		t.Run(name, func(t *testing.T) {
-			d, voters := new(disks), 4
-			clustertest.Run(t, 4, func(i int) clusterd.Config {
-				cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 4}, kinds...)(i)
-				cfg.Seeds = []string{"n1:1", "n2:1"}
-				return cfg
-			}, func(k *clustertest.Kit) {
-				settled(k, 4, 1, 2, 3, 4)
-				if name == "its own disk was replaced" {
-					k.Kill(1)
-					d.lose(1)
-				} else if voters--; k.Node(4).Leave(k.T.Context()) != nil {
-					k.T.Fatal("node 4 cannot leave")
-				}
-				k.Restart(1)
-				time.Sleep(20 * time.Second)
-				rows, err := durable.Table(k.Node(2))
-				if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Voters != voters }) {
-					k.T.Errorf("got %+v, %v, want %d voters each", rows, err, voters)
-				}
-			})
-		})
-	}
-}
-
-// TestStaleLeaveDoesNotShrinkAGroup: host 4 sees host 3 leave, and is out of the cluster while that
-// one comes back and crashes. What it tells the coordinator later must not cost host 3 its place.
-func TestStaleLeaveDoesNotShrinkAGroup(t *testing.T) {
+// TestNewCoordinatorLearnsOfReplacedDisks: no host can take the place of a lost disk, and only other hosts
+// than the coordinator have seen it go. It must lose its vote, or writes at All would wait forever.
+func TestNewCoordinatorLearnsOfReplacedDisks(t *testing.T) {
 	d := new(disks)
-	clustertest.Run(t, 5, func(i int) clusterd.Config {
-		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 5}, counterAtAll())(i)
+	clustertest.Run(t, 4, func(i int) clusterd.Config {
+		cfg := hosts(d, durable.Config{Shards: 4, Replicas: 5, Expect: 4})(i)
 		cfg.Seeds = []string{"n1:1", "n2:1"}
 		return cfg
 	}, func(k *clustertest.Kit) {
-		settled(k, 5, 1, 2, 3, 4, 5)
-		if err := k.Node(3).Leave(k.T.Context()); err != nil {
-			k.T.Fatal(err)
-		}
-		k.Freeze(4)
-		k.Restart(3)
-		time.Sleep(40 * time.Second)
-		k.Kill(3)
-		time.Sleep(40 * time.Second)
-		k.Thaw(4)
-		time.Sleep(time.Minute)
-		rows, err := durable.Table(k.Node(2))
-		if err != nil || slices.ContainsFunc(rows, func(r durable.Row) bool { return r.Voters != 5 }) {
-			k.T.Errorf("got %+v, %v, want 5 voters each", rows, err)
-		}
+		settled(k, 4, 1, 2, 3, 4)
+		k.Kill(1)
+		d.lose(1)
+		k.Restart(1)
+		time.Sleep(20 * time.Second)
+		wantVoters(k, 2, 4)
 	})
 }
 

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 )
 
-// A group that shrinks removes replicas that nothing has replaced. Their data stays on the disk, for a
-// restore after the loss of the remaining replicas. It is deleted when the shard has all its replicas on
+// The store of an earlier release can have replicas that were removed without a replacement. A restore
+// needs them if the remaining replicas are lost. Each is deleted when its shard has all its replicas on
 // other hosts, when a new replica is installed here, or when a running node needs the space.
 
 // keepsRemoved reports whether a removed replica should stay on the disk. One whose shard has no primary
@@ -17,7 +17,7 @@ import (
 func (dr *Driver) keepsRemoved(shard uint32, needsSpace bool) bool {
 	route, voters := dr.otherVoters(shard)
 	yields := needsSpace && slices.Contains(voters, route.Primary) && !dr.leaving.requested
-	return len(voters) < dr.cfg.Replicas && !yields && !dr.access.volatile
+	return len(voters) < dr.cfg.Replicas && !yields
 }
 
 // dropRemoved deletes the removed replicas that should not stay. It runs periodically, and when a transfer

@@ -23,7 +23,7 @@ var operations = []operation{
 	{"rolling deployment", func(r *routine) { r.deploy(r.rollingRestart) }},
 	{"long reboot", (*routine).longReboot},
 	{"scale", (*routine).scale},
-	{"shrink and return", (*routine).shrinkAndReturn},
+	{"scale in and return", (*routine).scaleInAndReturn},
 	{"deployment with a full stop", func(r *routine) { r.deploy(r.stopAllInTurn) }},
 	{"erase a branch", (*routine).eraseBranch},
 	{"burst of workflows", (*routine).burst},
@@ -61,7 +61,6 @@ var finalChecks = []func(*routine){
 //   - No call fails, unless its own node or the whole cluster is stopping. Only debits may also fail, while
 //     workflows fill small caps.
 //   - After safe-to-stop has agreed and the node has returned, any one crash leaves every shard available.
-//     Shards that had to shrink first get time to refill.
 //   - A node that stops deletes a replica only if three other nodes have a complete one.
 //   - A node that returns catches up from the log, unless it was away for long enough to be replaced.
 //   - LeaveTimeout bounds a stop.
@@ -144,27 +143,25 @@ func (r *routine) scale() {
 		r.add()
 	}
 	if len(r.running) > target {
-		r.shrinkTo(target)
+		r.scaleInTo(target)
 		r.awaitReplicas()
 	}
 	r.awaitHealthy()
 	r.checkCrash()
 }
 
-// shrinkAndReturn serves from fewer nodes than a shard has replicas, and then starts the others again.
-func (r *routine) shrinkAndReturn() {
-	stopped := r.shrinkTo(1 + r.rnd.IntN(replicas-1))
+// scaleInAndReturn serves from fewer nodes than a shard has replicas, and then starts the others again.
+func (r *routine) scaleInAndReturn() {
+	stopped := r.scaleInTo(replicas - 1)
 	time.Sleep(r.between(0, 2*rebuildAfter))
 	r.checkAvailable()
 	r.startAgain(stopped)
 }
 
-func (r *routine) shrinkTo(target int) (stopped []int) {
+func (r *routine) scaleInTo(target int) (stopped []int) {
 	stopped = r.shuffled()[target:]
 	for _, i := range stopped {
-		if len(r.running) >= replicas { // safe-to-stop never agrees with fewer
-			r.awaitSafeToStop(i)
-		}
+		r.awaitSafeToStop(i)
 		r.stop(i)
 	}
 	return stopped

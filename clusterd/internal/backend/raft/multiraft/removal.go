@@ -95,19 +95,18 @@ func (g *group) handleGone(_ uint64, in *groupspb.Gone) error {
 	if g.rn == nil {
 		return ErrBroken
 	}
-	g.destroy(g.writtenHardState.commit)
+	g.destroy()
 	return nil
 }
 
 // destroy replaces the replica with a blank one that has its term and vote, and that the group may fill again.
 // A recovery continues, because the node may have rejoined the group during the period that its disk has lost.
-// For removedAt, see Write.RemovedAt.
-func (g *group) destroy(removedAt uint64) {
+func (g *group) destroy() {
 	g.stopLeading()
 	g.discardStream()
 	g.m.timers.Remove(g)
 	term, vote := g.termAndVote()
-	g.write(Write{Destroy: true, RemovedAt: removedAt, Hard: true, Term: term, Vote: vote})
+	g.write(Write{Destroy: true, Hard: true, Term: term, Vote: vote})
 	g.m.nextBatch.sync = true
 	g.rn, g.state, g.lead = nil, 0, 0
 	g.publishRoleAndRoute()

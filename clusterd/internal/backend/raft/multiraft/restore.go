@@ -93,7 +93,7 @@ func (g *group) dropIfDiverged(entry logPosition) bool {
 	case g.conf.isVoter(g.m.cfg.Self):
 		g.fail(fmt.Errorf("%w: applied entry %d differs from the leader's; were other nodes restored from old backups?", ErrBroken, entry.index))
 	default:
-		g.destroy(0)
+		g.destroy()
 	}
 	return true
 }
