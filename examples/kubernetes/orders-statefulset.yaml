@@ -85,8 +85,6 @@ spec:
         - {name: PANDO_SEEDS, value: "orders-0.$(DOMAIN):7101,orders-1.$(DOMAIN):7101,orders-2.$(DOMAIN):7101"}
         - {name: PANDO_ADDRESS, value: "$(POD_NAME).$(DOMAIN):7101"}
         - {name: PANDO_DIR, value: /data}
-        # Shards pause while they lack a majority, instead of shrinking to the last pod's volume.
-        - {name: PANDO_KEEP_MAJORITY, value: "1"}
         # Create this ConfigMap after the first start. Pods that lose their volumes then never create an empty store.
         - {name: PANDO_EXISTING, valueFrom: {configMapKeyRef: {name: orders-store, key: existing, optional: true}}}
         - {name: PANDO_HTTP, value: "0.0.0.0:8081"}

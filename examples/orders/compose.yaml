@@ -35,7 +35,6 @@ services:
       - PANDO_HTTP=:8080
       - PANDO_ADMIN=:7080
       - PANDO_ADMIN_PLAINTEXT=1
-      - PANDO_KEEP_MAJORITY=1
       - PANDO_EXISTING=${PANDO_EXISTING:-0} # set it in .env after the first start
     # This does not start the nodes after a reboot. "unless-stopped" does, but also undoes pandoctl shutdown.
     restart: on-failure
