@@ -53,10 +53,13 @@
 //
 // # Optimizations
 //
-// Two optimizations can be turned off, for example to isolate a problem. Config.DisableBusyPoll
-// stops readers from polling their sockets between rapid asks. The purego build tag replaces a
-// protobuf codec that uses package unsafe with the standard one. Neither changes the wire format.
-// Note that the standard library also honors the purego tag, which makes TLS slower.
+// A protobuf message is encoded and decoded about twice as fast if it has the methods that
+// [vtprotobuf] generates for its features size, marshal and unmarshal. The wire format is the same,
+// except that those methods send a negative zero as zero, so nodes need not agree on them. A type
+// whose generated methods are older than its fields is left to package proto. Stored data never uses
+// them.
+//
+// Config.DisableBusyPoll stops readers from polling their sockets between rapid asks.
 //
 // # Limitations
 //
@@ -77,4 +80,6 @@
 // An incoming connection is admitted in accept.go. Its frames are read in inbound.go, and acknowledged in
 // acknowledger.go. Each message is decoded and handed to its receiver in deliver.go, if exposure.go
 // allows it.
+//
+// [vtprotobuf]: https://github.com/planetscale/vtprotobuf
 package remote

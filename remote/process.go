@@ -94,19 +94,12 @@ func (rt *route) SendUserMessage(pid *pa.PID, message any) {
 
 // SendWait queues a message, waiting for space until ctx is done.
 func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
-	if q := rt.current().sendInPlace(to, message); q != nil {
-		q.waitForBacklog(ctx)
-		return nil
-	}
 	return rt.withPeer(func(p *peer) error { return p.sendWait(ctx, to, message) })
 }
 
 // TrySend queues a message, or returns why not. It is for the router of entities, which cannot wait
 // in SendWait: its receiver may move meanwhile.
 func (rt *route) TrySend(to *pa.PID, message any) error {
-	if rt.current().sendInPlace(to, message) != nil {
-		return nil
-	}
 	return rt.withPeer(func(p *peer) error { return p.send(to, message) })
 }
 

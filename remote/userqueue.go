@@ -162,8 +162,7 @@ func checkEnvelope(e *wire.Outgoing) error {
 func (q *userQueue) append(e *wire.Outgoing, c class, limit int64) (wake bool, _ error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	n := len(e.Payload)
-	size := q.headCache.Size(n)
+	size := q.headCache.Size(len(e.Payload))
 	switch {
 	case q.refuseErr != nil:
 		return false, q.refuseErr
@@ -174,8 +173,7 @@ func (q *userQueue) append(e *wire.Outgoing, c class, limit int64) (wake bool, _
 	case !q.quota.acquire(c, limit, size):
 		return false, actor.ErrMailboxFull
 	default:
-		b := q.appendCachedHead(c, n, size)
-		b.buf = append(b.buf, e.Payload...)
+		q.appendCached(e, c, size)
 	}
 	if isForwarded(e.To.S) && len(q.flows.byReceiver) == 0 {
 		q.open[len(q.open)-1].forwarded++
@@ -194,16 +192,14 @@ func (q *userQueue) canReuseHead(size int) bool {
 	return n == 0 || q.open[n-1].names == q.names
 }
 
-// appendCachedHead begins an envelope with the cached head. The caller has acquired size bytes of
-// quota, and appends the payload of n bytes to the batch. q.mu is held.
-func (q *userQueue) appendCachedHead(c class, n, size int) *batch {
+// appendCached appends a message with the cached head. The caller has acquired size bytes of quota. q.mu is held.
+func (q *userQueue) appendCached(e *wire.Outgoing, c class, size int) {
 	q.bytes[c] += size
 	b := q.tailBatch(size)
-	b.buf = q.headCache.AppendHead(b.buf, n)
+	b.buf = append(q.headCache.AppendHead(b.buf, len(e.Payload)), e.Payload...)
 	b.namesNeeded = q.names.Len()
 	b.count++
 	b.cost[c] += size
-	return b
 }
 
 // appendUncached checks and appends a message that cannot use the cached head. limit bounds the

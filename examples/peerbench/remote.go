@@ -83,6 +83,11 @@ func remotePeers() []remotePeer {
 			list[i].peer = p
 		}
 	}
+	for _, p := range list {
+		if p.name == "protoactor" || p.name == "goakt" || p.name == "hollywood" {
+			list = append(list, withGenerated(p))
+		}
+	}
 	return list
 }
 

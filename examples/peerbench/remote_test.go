@@ -13,7 +13,7 @@ func TestRemoteLines(t *testing.T) {
 	p := tiny()
 	for _, peer := range remotePeers() {
 		lines := []string{"remotetellorder", "remoteask64"}
-		if peer.name == "goakt" || peer.name == goaktPlain { // now and then it does not answer one of 64, and waits 10 s
+		if strings.HasPrefix(peer.name, "goakt") { // now and then it does not answer one of 64, and waits 10 s
 			lines[1] = "remoteask"
 		}
 		if peer.name == ours || peer.name == oursPlain || peer.name == goaktPlain || peer.name == "ergo" {
@@ -62,7 +62,7 @@ func TestRemoteLossIsAnError(t *testing.T) {
 }
 
 func TestRemoteFlags(t *testing.T) {
-	all := "pando,pando-tls,pando-nopoll,pando-plain,protoactor,goakt,goakt-plain,hollywood,ergo,tcp"
+	all := "pando,pando-tls,pando-nopoll,pando-plain,protoactor,goakt,goakt-plain,hollywood,ergo,tcp,protoactor-vt,goakt-vt,hollywood-vt"
 	for name, tc := range map[string]struct {
 		args string
 		want string

@@ -103,7 +103,7 @@ func (r remoteReport) verdict(l remoteLine) string {
 	for _, p := range r.rivals() {
 		ratio := r.against(l, p)
 		switch {
-		case ratio.n == 0, p.name == oursNoPoll, p.name == oursPlain, p.name == goaktPlain:
+		case ratio.n == 0, p.name == oursNoPoll, p.name == oursPlain, p.name == goaktPlain, strings.HasSuffix(p.name, generatedSuffix):
 		case p.name == oursTLS:
 			measured("TLS")
 			check(ratio.median <= maxTLSRatio, "TLS", ratio.median)

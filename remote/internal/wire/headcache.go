@@ -17,11 +17,6 @@ func (s *HeadCache) Matches(n *Names, e *Outgoing) bool {
 		s.fromAddress == e.FromAddress.S && len(e.Headers) == 0
 }
 
-// MatchesBare is Matches for an envelope that has only a receiver and a type.
-func (s *HeadCache) MatchesBare(n *Names, to, typ string) bool {
-	return s.names == n && s.to == to && s.typ == typ && s.from == ""
-}
-
 // Store caches the head of e; numbered is e with the numbers that its texts have in n. A head with
 // an unnumbered text is not cached, since the text might get a number later.
 func (s *HeadCache) Store(n *Names, e, numbered *Outgoing) {
