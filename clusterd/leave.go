@@ -37,7 +37,7 @@ import (
 // only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.leaveOnce.Do(func() {
-		n.leaveByCommand = core.IsCommand(ctx)
+		n.leaveByCommand, n.leaveFailure = core.IsCommand(ctx), core.FailureOf(ctx)
 		close(n.leaveCalled) // first, so that Healthy fails in every leave phase
 	})
 	if deadline, ok := ctx.Deadline(); ok {

@@ -5,6 +5,7 @@ import (
 	"context"
 	crand "crypto/rand"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"iter"
 	"log/slog"
@@ -158,9 +159,10 @@ type stopState struct {
 	handOffErr  error         // see handOffError; read once done is closed
 
 	budget         *leavetime.Budget
-	leaveByCommand bool // an operator began the leave; read once leaveCalled is closed
-	entitiesStuck  bool // stopEntitiesIfLast timed out; read once the phases have ended
-	ranAllPhases   bool // no halt has skipped or canceled a hook; read once done is closed
+	leaveByCommand bool  // an operator began the leave; read once leaveCalled is closed
+	leaveFailure   error // the fault that began the leave, or nil; read once leaveCalled is closed
+	entitiesStuck  bool  // stopEntitiesIfLast timed out; read once the phases have ended
+	ranAllPhases   bool  // no halt has skipped or canceled a hook; read once done is closed
 }
 
 // incarnation is a node's membership under one UID, from joining to removal.
@@ -533,10 +535,14 @@ func (n *Node) Done() <-chan struct{} { return n.done }
 // Err returns [ErrRemoved] if the node stopped because it was removed. After a leave, it returns an error if
 // the Snapshot of an entity failed, so that a state was lost which another node would have taken over. That
 // applies only if a signal or a call on this node began the leave; after a command of pandoctl, the node only
-// logs the loss. Otherwise Err returns nil, as it does while Done is not yet closed.
+// logs the loss. If the node has left because its disk kept failing, as described in package admin, the error
+// wraps that of the disk. Otherwise Err returns nil, as it does while Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil
+	}
+	if isClosed(n.leaveCalled) && n.leaveFailure != nil {
+		return errors.Join(n.leaveFailure, n.err, n.handOffErr)
 	}
 	return cmp.Or(n.err, n.handOffErr)
 }

@@ -25,6 +25,13 @@
 // A request with at=ADDRESS is relayed to the member at that address, which must also run this
 // service. That member checks the token.
 //
+// # A failing disk
+//
+// If a write or a read of one of its stores has kept failing for a minute, a node with this service leaves
+// gracefully as soon as GET /safe-to-stop agrees, and [clusterd.Node.Run] returns the disk's error. The other nodes
+// then replace its replicas. Until it is safe, for example while other disks fail too, the node stays and logs why.
+// A lack of space or of file descriptors never counts, and neither does a slow disk.
+//
 // # Limits of inspection
 //
 // A lookup shows at most 64 KiB of state, 100 timers, 100 tasks, 20 items and the newest 50 events. Each

@@ -70,6 +70,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 	h.cfg.drain(node)
 	go h.removals.follow(node)
 	go h.monitor.names.watch()
+	go h.leaveIfDiskFails()
 	go h.monitor.logProblems(node.System().Log())
 	return h, nil
 }

@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
@@ -27,17 +29,17 @@ type disk struct {
 	reading, writing bool
 }
 
-func newDisk(s store.Store, log *slog.Logger, in *inbox.Inbox) *disk {
+func newDisk(n *clusterd.Node, s store.Store, log *slog.Logger, in *inbox.Inbox) *disk {
 	d := &disk{
 		inbox:  in,
 		writes: ioMonitor{kind: "a write", report: func(why string) { log.Error("cannot write to ring store; retrying", "error", why) }},
 		reader: diskReader{
-			store: s, requests: make(chan []replica.DiskRead, 1), exited: make(chan struct{}),
+			store: s, outcomes: ioerrors.Watch(n.System()), requests: make(chan []replica.DiskRead, 1), exited: make(chan struct{}),
 			monitor: ioMonitor{kind: "a read", report: func(why string) { log.Error("cannot read from ring store; retrying", "error", why) }},
 			deliver: func(results readsDone) { in.Put(results, 0) },
 		},
 	}
-	d.writer = storewriter.New(storewriter.Config{Store: s, OnStats: func(st storewriter.Stats) { d.stats.Store(&st) }})
+	d.writer = storewriter.New(storewriter.Config{Store: s, Errors: ioerrors.Watch(n.System()), OnStats: func(st storewriter.Stats) { d.stats.Store(&st) }})
 	return d
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
@@ -15,6 +16,7 @@ import (
 type diskReader struct {
 	store    store.Store
 	monitor  ioMonitor
+	outcomes *ioerrors.Series
 	requests chan []replica.DiskRead // has room for the one list that the machine has in flight
 	deliver  func(readsDone)
 	exited   chan struct{}
@@ -48,6 +50,7 @@ func (r *diskReader) execute(quit <-chan struct{}, reads []replica.DiskRead) (re
 	for _, read := range reads {
 		ok := storewriter.Retry(quit, func() bool {
 			res, err := read.Execute(r)
+			r.outcomes.Record(err)
 			if err != nil {
 				r.monitor.fail(err)
 				return false

@@ -87,7 +87,7 @@ func newService(n *clusterd.Node, cfg Config) (*service, error) {
 		if s.oldFormat, err = hasOldFormat(cfg.Store); err != nil {
 			return nil, err
 		}
-		conf.Self, s.disk = name, newDisk(cfg.Store, s.Log, s.Inbox)
+		conf.Self, s.disk = name, newDisk(n, cfg.Store, s.Log, s.Inbox)
 	}
 	s.store, s.machine = conf.Self, replica.New(conf)
 	if cfg.Store != nil {

@@ -98,5 +98,18 @@ func AsCommand(ctx context.Context) context.Context {
 // IsCommand reports whether ctx derives from the result of [AsCommand].
 func IsCommand(ctx context.Context) bool { return ctx.Value(commandKey{}) != nil }
 
+type failureKey struct{}
+
+// WithFailure marks the context of a leave that a fault of the node has begun. The node ends with that error.
+func WithFailure(ctx context.Context, err error) context.Context {
+	return context.WithValue(ctx, failureKey{}, err)
+}
+
+// FailureOf returns the error that [WithFailure] has added to ctx, or nil.
+func FailureOf(ctx context.Context) error {
+	err, _ := ctx.Value(failureKey{}).(error)
+	return err
+}
+
 // Command passes an input to the core of a started node, and waits for the result. verb names it in errors.
 type Command func(ctx context.Context, verb string, in Input) error

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -17,6 +18,8 @@ import (
 type Config struct {
 	// Store receives the writes. [Writer.Stop] closes it.
 	Store store.Store
+	// Errors records the outcome of each attempt to write.
+	Errors *ioerrors.Series
 	// OnFault receives the first of a series of write errors, and nil when a write succeeds again.
 	OnFault func(error)
 	// OnStats receives a measurement at the start, after each write (before Job.Done), whenever a write
@@ -183,6 +186,7 @@ func (w *Writer) attempt(batch []Job) (rest []Job, err error) {
 
 // setFault records the outcome of an attempt, and reports the start and end of a series of errors.
 func (w *Writer) setFault(err error) {
+	w.cfg.Errors.Record(err)
 	var fault *error
 	if err != nil {
 		fault = new(err)

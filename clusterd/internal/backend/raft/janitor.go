@@ -23,6 +23,9 @@ const (
 // few large ranges.
 const sweepInterval = time.Second
 
+// recheckInterval is the time between two attempts to read a shard after a read error.
+const recheckInterval = 5 * time.Second
+
 // janitor does the background work on stored rows: it deletes garbage, and looks for damage in rows that
 // nobody reads.
 type janitor struct {
@@ -89,6 +92,26 @@ func (j janitor) scrub() {
 			parts := j.scrubShard((first + i) % j.shards)
 			if !await(j.quit, time.After(time.Duration(parts)*scrubRest)) {
 				return
+			}
+		}
+	}
+}
+
+// recheck scrubs a shard after a read error until that succeeds, which shows whether the disk keeps failing.
+// Other reads do not: the node has handed over its shards, and some reads succeed from memory.
+func (j janitor) recheck() {
+	for {
+		select {
+		case <-j.quit:
+			return
+		case shard := <-j.faults.toRecheck:
+			if !await(j.quit, time.After(recheckInterval)) {
+				return
+			}
+			previous := j.faults.latest.Load()
+			j.scrubShard(shard) // an error asks for the next recheck
+			if j.faults.latest.Load() == previous {
+				j.faults.outcomes.Record(nil)
 			}
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
 	"github.com/pando-go/pando/clusterd/internal/health/damage"
+	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -23,9 +24,11 @@ var errReadHangs = errors.New("the store does not respond")
 // readFaults collects the failed reads of the store. Damage lasts until the node stops, but other errors
 // may pass. It is safe for concurrent use.
 type readFaults struct {
-	log    *slog.Logger
-	damage *damage.Watcher
-	latest atomic.Pointer[readFault]
+	log       *slog.Logger
+	damage    *damage.Watcher
+	outcomes  *ioerrors.Series
+	toRecheck chan uint32 // a shard that could not be read, for the janitor
+	latest    atomic.Pointer[readFault]
 }
 
 type readFault struct {
@@ -46,7 +49,12 @@ func (f *readFaults) Report(shard uint32, err error) {
 	if err = fmt.Errorf("shard %d: %w", shard, err); errors.Is(err, storeformat.ErrDamaged) {
 		f.damage.Report(err)
 	} else {
+		f.outcomes.Record(err)
 		f.record(err)
+		select {
+		case f.toRecheck <- shard:
+		default:
+		}
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/storewriter"
@@ -70,7 +71,7 @@ func (t *Tables) UseStore(s store.Store) error {
 	}
 	t.do(func(now time.Time, m *gossipstore.Machine) { m.Restore(now, checkpoint, entries) })
 	t.disk = &disk{
-		store: s, writer: storewriter.New(storewriter.Config{Store: s}), tables: t,
+		store: s, writer: storewriter.New(storewriter.Config{Store: s, Errors: ioerrors.Watch(t.Node.System())}), tables: t,
 		flush: make(chan struct{}), urgent: make(chan struct{}, 1), ended: make(chan struct{}),
 	}
 	return nil
