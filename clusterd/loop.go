@@ -49,6 +49,7 @@ func (n *Node) loop() {
 		n.logDroppedPackets(now)
 		n.reportHandshakes()
 		n.tick(now)
+		n.seeds.Update(n.core.Seeds())
 		if n.processReady(now) && !n.rejoin() || n.exitLoop {
 			return
 		}

@@ -81,6 +81,7 @@ type Node struct {
 	hub          *eventHub
 	clock        *clock
 	fence        *fence
+	seeds        *seedlist.Seeds
 
 	installed
 	loopState
@@ -248,6 +249,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		log:          throttle.Logger(cfg.Logger).With("node", address),
 		inbox:        newInbox(),
 		clock:        newClock(),
+		seeds:        &seedlist.Seeds{Expect: cfg.Expect, FoundAlone: cfg.FoundAlone},
 		installed:    installed{serviceMeta: map[string]string{}},
 		loopState:    loopState{rng: newRand()},
 		readiness:    readiness{up: make(chan struct{}), ready: make(chan struct{})},
@@ -271,7 +273,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		shardpool.Install(n.sys)
 	}
 	n.budget = leavetime.Install(n.sys, cfg.LeaveTimeout, cfg.Timing.Heartbeat)
-	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Symmetric: cfg.Symmetric && !cfg.FoundAlone, Lookup: cfg.lookup()})
+	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Seeds: n.seeds, Lookup: cfg.lookup()})
 	n.registerDiscoveryHealth()
 	n.registerDataHealth()
 	if err := n.assemble(ln); err != nil {

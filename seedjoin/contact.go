@@ -1,6 +1,7 @@
 package seedjoin
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -55,6 +56,22 @@ type contact struct {
 	foreign     member.Identity // the cluster with other data that it belonged to
 	foreignAt   time.Time       // when it was last seen with other data
 	suspectedAt time.Time       // when a send to the member there last failed
+}
+
+// Seeds yields the address of each listed or discovered seed, and the address that its process advertises. The
+// two differ for an alias. The second is "" while no process is known there.
+func (m *Machine) Seeds() iter.Seq2[string, string] {
+	return func(yield func(listed, advertised string) bool) {
+		for _, c := range m.contacts[:m.numSeeds] {
+			advertised := c.node.Address
+			if c.self {
+				advertised = m.cfg.Self.Address
+			}
+			if !yield(c.address, advertised) {
+				return
+			}
+		}
+	}
 }
 
 // contact returns the contact of that spelling, or nil.

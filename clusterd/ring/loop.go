@@ -13,7 +13,7 @@ import (
 // output. It never waits for the disk.
 func (s *service) turn() (wait time.Duration, keepRunning bool) {
 	s.machine.SetWallClock(s.Now(), time.Now())
-	s.updateReachability()
+	s.updateView()
 	s.checkDisk()
 	for _, item := range s.Inbox.Take() {
 		s.handle(item)
@@ -116,8 +116,8 @@ func (s *service) receive(p *ringpb.Packet) {
 	}
 }
 
-// updateReachability tells the machine who can be reached.
-func (s *service) updateReachability() {
+// updateView tells the machine which members can be reached, and whether they may create a ring.
+func (s *service) updateView() {
 	const every = 100 * time.Millisecond
 	now := s.Now()
 	if now.Sub(s.reachCheckedAt) < every {
@@ -135,8 +135,8 @@ func (s *service) updateReachability() {
 			members[i].Reachable, changed = r, true
 		}
 	}
-	if changed {
-		s.view.Members = members
+	if forbids := s.whyNotCreate() != ""; changed || forbids != s.view.ForbidsNewRing {
+		s.view.Members, s.view.ForbidsNewRing = members, forbids
 		s.machine.SetView(now, s.view)
 	}
 }

@@ -37,7 +37,8 @@ type service struct {
 
 	// What follows is owned by the goroutine.
 	machine        *replica.Machine
-	view           replica.View
+	active         clusterd.ViewActive
+	view           replica.View      // the ring's part of active
 	addresses      map[string]string // of the members' stores
 	lastID         uint64            // of a request
 	pending        map[uint64]chan replica.Result
@@ -122,8 +123,9 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	}
 	s.do(func(time.Time) {
 		s.view, s.addresses, s.shutdown, s.reachCheckedAt, s.publishedAt = view, addresses, v.Shutdown, time.Time{}, time.Time{}
+		s.active = v
 		s.noteOtherRing(v)
-		s.updateReachability()
+		s.updateView()
 	})
 	if s.disk != nil {
 		s.disk.start(s.Quit)

@@ -3,6 +3,7 @@ package ring
 import (
 	"fmt"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
@@ -77,8 +78,15 @@ func (s *service) publishStatus() {
 	} else if id := s.machine.StoredID(); id != 0 {
 		st.ID = strconv.FormatUint(id, 16)
 		st.NodesMissing, st.NoQuorum = max(s.cfg.Replicas-m.Stores, 0), m.NoQuorum
-	} else if s.view.Number > 0 && m.Stores < s.cfg.Expect {
-		st.Waiting = fmt.Sprintf("only %d of the %d nodes required for a new ring are present: start the others", m.Stores, s.cfg.Expect)
+	} else if s.view.Number > 0 {
+		var reasons []string
+		if m.Stores < s.cfg.Expect {
+			reasons = append(reasons, fmt.Sprintf("only %d of the %d nodes required for a new ring are present: start the others", m.Stores, s.cfg.Expect))
+		}
+		if why := s.whyNotCreate(); why != "" {
+			reasons = append(reasons, why)
+		}
+		st.Waiting = strings.Join(reasons, "; ")
 	}
 	st.Ranges, st.Filling, st.Leaving, st.Entries, st.Missing = m.Copies, m.Filling, m.Leaving, m.Entries, m.Missing
 	st.DiskFull = m.DiskFull

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -123,6 +124,9 @@ func (c *Core) Ready() Ready {
 // Snapshot returns what this node knows of its cluster. It is immutable, and
 // cheap when nothing changed.
 func (c *Core) Snapshot() engine.Snapshot { return c.engine.Snapshot() }
+
+// Seeds yields the current seeds: see [seedjoin.Machine.Seeds].
+func (c *Core) Seeds() iter.Seq2[string, string] { return c.join.Seeds() }
 
 // CauseDissolved is the cause of SelfRemoved when this cluster dissolves to join another.
 const CauseDissolved = "yielded to another cluster"

@@ -13,8 +13,8 @@ import (
 type List struct {
 	// Addresses are the configured seeds. A node with discovery has none.
 	Addresses []string
-	// Symmetric is set if a cluster can form without the first seed.
-	Symmetric bool
+	// Seeds are the current seeds, also with discovery.
+	Seeds *Seeds
 	// Lookup resolves a host name as a dial would. It is nil in a simulated network without DNS.
 	Lookup func(ctx context.Context, host string) error
 }

@@ -43,20 +43,20 @@ func TestRestoredSeedMayStartLate(t *testing.T) {
 
 func TestNewStoreWaitsOnlyForAbsentSeeds(t *testing.T) {
 	for name, c := range map[string]struct {
-		seeds string
-		limit time.Duration
+		seeds, absent string
+		after         time.Duration
 	}{
-		"all are members":      {"n1:1 n2:1 n3:1", 10 * time.Second},
-		"fewer than Expect":    {"n1:1 n2:1", 10 * time.Second},
-		"more than Expect":     {"n1:1 n2:1 n3:1 n4:1 n5:1", 10 * time.Second},
-		"one that never comes": {"n1:1 n2:1 n4:1", 130 * time.Second},
+		"all are members":      {"n1:1 n2:1 n3:1", "", 10 * time.Second},
+		"fewer than Expect":    {"n1:1 n2:1", "", 10 * time.Second},
+		"more than Expect":     {"n1:1 n2:1 n3:1 n4:1 n5:1", "n4:1, n5:1", 10 * time.Second},
+		"one that never comes": {"n1:1 n2:1 n4:1", "n4:1", 130 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clustertest.Run(t, 3, symmetricHosts(new(disks), strings.Fields(c.seeds)...), func(k *clustertest.Kit) {
-				time.Sleep(c.limit)
+				time.Sleep(c.after)
 				for i := 1; i <= 3; i++ {
-					if s, err := durable.StatusOf(k.Node(i)); err != nil || !s.Founded || s.Waiting != "" {
-						t.Errorf("node %d: got %+v, %v, want a store", i, s, err)
+					if s, err := durable.StatusOf(k.Node(i)); err != nil || s.Founded != (c.absent == "") || s.Founded != (s.Waiting == "") || !strings.Contains(s.Waiting, c.absent) {
+						t.Errorf("node %d: got %+v, %v, want the absent seeds %q", i, s, err, c.absent)
 					}
 				}
 			})

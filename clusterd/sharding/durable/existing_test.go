@@ -108,20 +108,6 @@ func TestExistingJoinsARestoredStore(t *testing.T) {
 	})
 }
 
-func TestByDefaultAStoreIsCreatedWithoutAnAbsentSeed(t *testing.T) {
-	for symmetric, wait := range map[bool]time.Duration{false: 0, true: 2 * time.Minute} {
-		clustertest.Run(t, 3, func(i int) clusterd.Config {
-			return withSeeds(hosts(new(disks), durable.Config{Shards: 4})(i), symmetric, "n1:1", "n2:1", "never:1")
-		}, func(k *clustertest.Kit) {
-			time.Sleep(wait + 5*time.Second)
-			if err := k.Node(3).Healthy(); err != nil {
-				k.T.Errorf("with Symmetric %t: %v", symmetric, err)
-			}
-			bumps(k, 3, 4, 1)
-		})
-	}
-}
-
 func withSeeds(cfg clusterd.Config, symmetric bool, seeds ...string) clusterd.Config {
 	cfg.Seeds, cfg.Symmetric = seeds, symmetric
 	return cfg

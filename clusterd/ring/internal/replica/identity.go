@@ -22,7 +22,11 @@ func (m *Machine) broadcastIdentity() {
 	if m.view.leader() != m.cfg.Self {
 		return
 	}
-	switch step := m.nextIdentityStep(); step.Action {
+	step := m.nextIdentityStep()
+	if m.view.ForbidsNewRing && (step.Action == identity.Draw || step.Action == identity.Commit) {
+		return
+	}
+	switch step.Action {
 	case identity.Draw:
 		m.drawIdentity()
 		m.broadcastIdentity()

@@ -52,6 +52,8 @@ type Member struct {
 type View struct {
 	Number  uint64
 	Members []Member // in one order everywhere
+	// ForbidsNewRing means that these members may only continue a committed ring, since others may have data.
+	ForbidsNewRing bool
 }
 
 // leader is the store that proposes who the replicas are: the same for all who know a view.
