@@ -273,6 +273,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		shardpool.Install(n.sys)
 	}
 	n.budget = leavetime.Install(n.sys, cfg.LeaveTimeout, cfg.Timing.Heartbeat)
+	cfg.Harness.Install(n.sys.Proto())
 	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Seeds: n.seeds, Lookup: cfg.lookup()})
 	n.registerDiscoveryHealth()
 	n.registerDataHealth()

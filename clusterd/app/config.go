@@ -70,7 +70,7 @@ type Config struct {
 	Admin admin.Config
 	// Entities holds the limits of handlers and queues.
 	Entities entity.Config
-	// Embedded configures the embedded backend. Store must be nil. The default of Expect is the number of seeds or
+	// Embedded configures the embedded backend. Store and InMemory must be unset. The default of Expect is the number of seeds or
 	// Cluster.Expect, so a cluster without data waits for that many nodes. After the first start, you can
 	// forbid a new store with Existing, here or with PANDO_EXISTING=1.
 	Embedded durable.Config

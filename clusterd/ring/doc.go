@@ -6,7 +6,7 @@
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
 //		…
-//		Services: []clusterd.Service{ring.Host(ring.Config{})},
+//		Services: []clusterd.Service{ring.Host(ring.Config{Store: data})},
 //	})
 //	err = Carts.At(node).Put(ctx, "ada", cart)
 //	cart, ok, err := Carts.At(node).Get(ctx, "ada", ring.One)

@@ -19,7 +19,7 @@ func Example() {
 	ctx := context.Background()
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "shop", Listen: "127.0.0.1:0", FoundAlone: true,
-		Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 1})},
+		Services: []clusterd.Service{ring.Host(ring.Config{InMemory: true, Replicas: 1})},
 	})
 	if err != nil {
 		log.Fatal(err)

@@ -336,7 +336,7 @@ func TestBadInput(t *testing.T) {
 
 // TestStartRejectsSmallMaxMessage: a service whose messages would not get through does not start.
 func TestStartRejectsSmallMaxMessage(t *testing.T) {
-	for name, service := range map[string]clusterd.Service{"ring": ring.Host(ring.Config{}), "replicated": replicated.Host(), "pubsub": pubsub.Host()} {
+	for name, service := range map[string]clusterd.Service{"ring": ring.Host(ring.Config{InMemory: true}), "replicated": replicated.Host(), "pubsub": pubsub.Host()} {
 		cfg := clusterd.Config{Name: "small", Listen: "127.0.0.1:0", FoundAlone: true, Services: []clusterd.Service{service}}
 		cfg.Transport.MaxMessage = 128 << 10
 		node, err := clusterd.Start(t.Context(), cfg)

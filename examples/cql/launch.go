@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/examples/internal/nodeflag"
 )
 
 const launchAbout = `cql starts a Cassandra-compatible cluster of three nodes on this machine, each
@@ -117,6 +118,9 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 	if line := unservedWarning(cfg.dir, clients); line != "" {
 		tell("%s", line)
 	}
+	if cfg.dir == "" {
+		tell(nodeflag.MemoryNotice)
+	}
 	var nodes []launcher.Node
 	for i, name := range clients {
 		nodes = append(nodes, launcher.Node{Name: "node " + name, Args: nodeArgs(cfg, listen, clients, i), Line: func(line string) { tell("%s | %s", name, line) }})
@@ -135,6 +139,8 @@ func nodeArgs(cfg launchConfig, listen, clients []string, i int) []string {
 	args = append(args, cfg.pass...)
 	if cfg.dir != "" {
 		args = append(args, "-dir", filepath.Join(cfg.dir, folderOf(clients[i])))
+	} else {
+		args = append(args, "-in-memory")
 	}
 	if cfg.admin != "" {
 		args = append(args, "-admin", nodeAddresses(cfg.admin)[i])

@@ -48,11 +48,12 @@ const leaveTimeout = time.Minute
 // nodeConfig holds the flags of one node.
 type nodeConfig struct {
 	nodeflag.Node
-	clients, dir string
-	replicas     int
-	limits       limits
-	access       access
-	stores       map[string]func() (admin.Copy, error) // for backups, once dir is open
+	clients  string
+	storage  nodeflag.Storage
+	replicas int
+	limits   limits
+	access   access
+	stores   map[string]func() (admin.Copy, error) // for backups, once the directory is open
 }
 
 func nodeMain(args []string, w io.Writer) error {
@@ -68,7 +69,7 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 	f := cli.Flags("cql node", nodeAbout, w)
 	cfg.Flags(f, "cql", ", reported to clients as the data center")
 	f.StringVar(&cfg.clients, "clients", "", "`address` to listen on for clients, which other nodes also advertise for this node (required)")
-	f.StringVar(&cfg.dir, "dir", "", "data `directory`; without it, a restarted node rejoins as a new, empty node")
+	cfg.storage.Flags(f)
 	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of replicas of each row; must be the same on all nodes")
 	fast := f.Bool("fast", false, "detect failed nodes sooner, using timings for a reliable local network; must be the same on all nodes")
 	clientFlags(f, &cfg.access, &cfg.limits)
@@ -82,12 +83,13 @@ func parseNode(args []string, w io.Writer) (*nodeConfig, error) {
 		return cfg, cli.Usagef("-replicas %d: want 1 to 7", cfg.replicas)
 	}
 	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.Listen}, []string{cfg.Admin})
-	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.limits.check(), cfg.access.check(cfg.clients))
+	return cfg, errors.Join(cfg.Check(), endpoint.Check("clients", cfg.clients), apart, cfg.storage.Check(cfg.Listen, cfg.clients), cfg.limits.check(), cfg.access.check(cfg.clients))
 }
 
 // run runs the node until ctx ends, then makes it leave; again cuts that short.
 func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	log := cfg.Logger
+	cfg.storage.WarnOfDefault(log)
 	listener, err := net.Listen("tcp", cfg.clients)
 	if err != nil {
 		return endpoint.ListenError("clients", cfg.clients, err)
@@ -159,15 +161,15 @@ func (cfg *nodeConfig) start(ctx context.Context, clients net.Addr) (*clusterd.N
 // openStorage returns the node's host ID and the services that store rows and schema, in memory or
 // on disk.
 func openStorage(cfg *nodeConfig) (id string, services []clusterd.Service, err error) {
-	if cfg.dir == "" {
-		return uuidText([16]byte(randomUUID())), []clusterd.Service{ring.Host(ring.Config{Replicas: cfg.replicas}), replicated.Host()}, nil
+	if cfg.storage.Dir == "" {
+		return uuidText([16]byte(randomUUID())), []clusterd.Service{ring.Host(ring.Config{Replicas: cfg.replicas, InMemory: true}), replicated.Host()}, nil
 	}
-	if id, err = loadHostID(cfg.dir); err != nil {
+	if id, err = loadHostID(cfg.storage.Dir); err != nil {
 		return "", nil, err
 	}
-	stores, err := datadir.OpenAll(cfg.dir, "rows", "schema")
+	stores, err := datadir.OpenAll(cfg.storage.Dir, "rows", "schema")
 	if err != nil {
-		return "", nil, cli.Usagef("-dir %s: %s", cfg.dir, err)
+		return "", nil, cli.Usagef("-dir %s: %s", cfg.storage.Dir, err)
 	}
 	cfg.stores = stores.Snapshots()
 	rows, schema := stores["rows"], stores["schema"]

@@ -25,7 +25,7 @@ func TestPublicAddressesNeedCredentials(t *testing.T) {
 		args, isNode := strings.CutPrefix(line, "node ")
 		var err error
 		if isNode {
-			_, err = parseNode(strings.Fields(args+" -seeds 127.0.0.1:7000"), io.Discard)
+			_, err = parseNode(strings.Fields(args+" -in-memory -seeds 127.0.0.1:7000"), io.Discard)
 		} else {
 			_, err = parseLaunch(strings.Fields(args), io.Discard)
 		}

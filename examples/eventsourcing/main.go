@@ -77,7 +77,7 @@ func main() { demo.Main(config, run) }
 
 func config() clusterd.Config {
 	// The replicas are in memory. To keep them on disk, set Store to the result of datadir.Open.
-	return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, accounts)}}
+	return clusterd.Config{Services: []clusterd.Service{durable.Host(durable.Config{InMemory: true, Shards: 8}, accounts)}}
 }
 
 func run(ctx context.Context, nodes []*clusterd.Node, out io.Writer) error {

@@ -171,7 +171,7 @@ const maxQueue = 4 * slots.Count
 // the data in memory. Call start before any other method.
 func newReplicated(level durable.Level, replicas, shards int, dir string, maxMemory int64, log *slog.Logger) (*replicated, []clusterd.Service, error) {
 	r := &replicated{ids: slotIDs(), local: new(localSlots)}
-	r.cfg = durable.Config{Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait, MemoryLimit: maxMemory}
+	r.cfg = durable.Config{InMemory: dir == "", Replicas: replicas, Shards: shards, Idle: 1000 * time.Hour, MaxLive: slots.Count, MaxWait: clientWait, MemoryLimit: maxMemory}
 	r.kind = durable.Kind[kvpb.Command]{Name: kindName, Level: level, SnapshotEvery: snapshotEvery, SkipReplayOnRefusal: true, New: func(id string) durable.Behavior[kvpb.Command] {
 		s, err := newSlot(id, r.local)
 		if stats := r.local[s.number].Load(); stats != nil {

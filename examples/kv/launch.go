@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/examples/internal/nodeflag"
 )
 
 const launchAbout = `kv starts a Redis-compatible cluster of three nodes on this machine, each in
@@ -151,6 +152,9 @@ func launch(ctx context.Context, again <-chan struct{}, cfg launchConfig, listen
 	for _, line := range unservedWarnings(cfg.dir, clients) {
 		tell("%s", line)
 	}
+	if cfg.dir == "" {
+		tell(nodeflag.MemoryNotice)
+	}
 	var nodes []launcher.Node
 	for i, name := range clients {
 		nodes = append(nodes, launcher.Node{Name: "node " + name, Args: nodeArgs(cfg, listen, listen[i], name), Line: func(line string) { tell("%s | %s", name, line) }})
@@ -170,6 +174,8 @@ func nodeArgs(cfg launchConfig, all []string, listen, clients string) []string {
 	if cfg.dir != "" {
 		_, port, _ := net.SplitHostPort(clients)
 		args = append(args, "-dir", filepath.Join(cfg.dir, port))
+	} else {
+		args = append(args, "-in-memory")
 	}
 	if cfg.admin != "" {
 		address, _ := endpoint.Next("admin", cfg.admin, slices.Index(all, listen)) // launchMain has checked it

@@ -32,6 +32,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/examples/internal/nodeflag"
 	"github.com/pando-go/pando/examples/internal/seedflag"
 	"github.com/pando-go/pando/examples/internal/version"
 	"github.com/pando-go/pando/remote"
@@ -65,7 +66,8 @@ type nodeConfig struct {
 	seeds                      seedflag.Seeds
 	name, zone                 string
 	proxy, fast                bool
-	acks, dir                  string
+	acks                       string
+	storage                    nodeflag.Storage
 	replicas, shards           int
 	tls                        remote.TLSFiles
 	secrets                    string // a file of join secrets
@@ -107,7 +109,7 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 	f.StringVar(&cfg.name, "name", "kv", "cluster `name`; nodes with a different name are refused")
 	f.StringVar(&cfg.zone, "zone", "", "availability `zone` of the node")
 	f.StringVar(&cfg.acks, "level", "quorum", "`when` writes are acknowledged: async (by the primary), quorum (by a majority of replicas) or all (by every replica); memory disables replication. Must be the same on all nodes")
-	f.StringVar(&cfg.dir, "dir", "", "data `directory`; without it, a restarted node rejoins as a new, empty node")
+	cfg.storage.Flags(f)
 	f.IntVar(&cfg.replicas, "replicas", 3, "`number` of replicas of each slot; must be the same on all nodes")
 	f.IntVar(&cfg.shards, "shards", defaultShards, "`number` of Raft groups, a power of two; fewer groups write faster, more groups scale to more nodes. Must be the same on all nodes, and cannot be changed for existing data")
 	f.BoolVar(&cfg.proxy, "proxy", false, "serve all keys instead of redirecting clients to other nodes")
@@ -136,6 +138,9 @@ func parseNode(args []string, w io.Writer) (nodeConfig, error) {
 func (cfg nodeConfig) check() error {
 	faults := []error{endpoint.Check("listen", cfg.listen), endpoint.Check("clients", cfg.clients)}
 	faults = append(faults, endpoint.CheckClusterPort(cfg.listen, cfg.secrets, cfg.tls.Cert), cfg.access.checkListener(cfg.clients))
+	if cfg.acks != levelMemory {
+		faults = append(faults, cfg.storage.Check(cfg.listen, cfg.clients))
+	}
 	if cfg.advertise != "" {
 		faults = append(faults, endpoint.Check("advertise", cfg.advertise))
 	}
@@ -149,7 +154,7 @@ func (cfg nodeConfig) check() error {
 		faults = append(faults, cli.Usagef("-shards %d: want a power of two up to %d", n, slots.Count))
 	}
 	apart := endpoint.CheckDistinct([]string{cfg.clients}, []string{cfg.listen}, []string{cfg.admin})
-	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.dir, cfg.limits.data), cfg.limits.check())...)
+	return errors.Join(append(faults, apart, checkLevel(cfg.acks, cfg.storage.Dir, cfg.limits.data), cfg.limits.check())...)
 }
 
 // checkLevel rejects a -level that is unknown or conflicts with -dir or -maxmemory.
@@ -190,15 +195,16 @@ func newBackend(cfg nodeConfig, log *slog.Logger) (b backend, services []cluster
 	if err != nil {
 		return nil, nil, "", err
 	}
-	if id, err = idIn(cfg.dir); err != nil {
+	cfg.storage.WarnOfDefault(log)
+	if id, err = idIn(cfg.storage.Dir); err != nil {
 		return nil, nil, "", err
 	}
-	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.dir, int64(cfg.limits.data), log)
+	b, services, err = newReplicated(level, cfg.replicas, cfg.shards, cfg.storage.Dir, int64(cfg.limits.data), log)
 	if errors.Is(err, store.ErrLocked) {
-		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: each node needs its own directory", cfg.dir)
+		return nil, nil, "", cli.Usagef("-dir %s: another node uses it: each node needs its own directory", cfg.storage.Dir)
 	}
 	if err != nil {
-		return nil, nil, "", cli.Usagef("-dir %s: %s", cfg.dir, err)
+		return nil, nil, "", cli.Usagef("-dir %s: %s", cfg.storage.Dir, err)
 	}
 	return b, services, id, nil
 }

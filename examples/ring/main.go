@@ -41,7 +41,7 @@ func main() { demo.Main(config, run) }
 
 func config() clusterd.Config {
 	// The tables are in memory. To keep them on disk, set Store to the result of datadir.Open.
-	return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{Replicas: 3})}}
+	return clusterd.Config{Services: []clusterd.Service{ring.Host(ring.Config{InMemory: true, Replicas: 3})}}
 }
 
 func run(ctx context.Context, nodes []*clusterd.Node, out io.Writer) error {

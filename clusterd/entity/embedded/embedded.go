@@ -31,7 +31,7 @@ import (
 // durable in that store, and so takes the place of durable.Host.
 //
 // The node closes cfg.Store when it stops. If clusterd.Start fails, the caller must close it.
-// Without a store, the node keeps its replicas in memory only, logs a warning, and reports the problem
+// With cfg.InMemory instead of a store, the node keeps its replicas in memory only, logs a warning, and reports the problem
 // store_in_memory. In tests, pass a [store.Memory].
 func New(cfg durable.Config, kinds ...durable.AnyKind) entity.Backend {
 	return durable.Host(cfg, kinds...).(entity.Backend)

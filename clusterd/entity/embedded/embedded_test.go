@@ -165,7 +165,7 @@ func TestFailedStartUnlocksDirectory(t *testing.T) {
 			return []clusterd.Service{host, failingService{}}
 		},
 		"the backend fails": func(host clusterd.Service) []clusterd.Service {
-			return []clusterd.Service{durable.Host(durable.Config{}), host}
+			return []clusterd.Service{durable.Host(durable.Config{InMemory: true}), host}
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

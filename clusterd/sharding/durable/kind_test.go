@@ -314,7 +314,7 @@ func TestKindChangesHowItStores(t *testing.T) {
 func TestKindWithThePrefixOfTypedEntitiesIsRefused(t *testing.T) {
 	_, err := clusterd.Start(t.Context(), clusterd.Config{
 		Name: "test", Listen: "127.0.0.1:0", FoundAlone: true, Logger: slog.New(slog.DiscardHandler),
-		Services: []clusterd.Service{durable.Host(durable.Config{}, later("typed:job", nil))},
+		Services: []clusterd.Service{durable.Host(durable.Config{InMemory: true}, later("typed:job", nil))},
 	})
 	if want := `kind "typed:job": the prefix "typed:" is reserved; name it "typed~job"`; !strings.Contains(fmt.Sprint(err), want) {
 		t.Errorf("got %v, want %q in it", err, want)

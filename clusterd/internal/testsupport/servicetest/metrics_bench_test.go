@@ -103,7 +103,7 @@ func newPair(b *testing.B) *pair {
 	for i := range p.nodes {
 		n, err := clusterd.Start(b.Context(), clusterd.Config{
 			Name: "bench", Listen: "127.0.0.1:0", Seeds: seeds, FoundAlone: i == 0, Logger: slog.New(slog.DiscardHandler),
-			Services: []clusterd.Service{sharding.Host(number), durable.Host(durable.Config{Replicas: 2}, accounts)},
+			Services: []clusterd.Service{sharding.Host(number), durable.Host(durable.Config{InMemory: true, Replicas: 2}, accounts)},
 		})
 		if err != nil {
 			b.Fatal(err)
