@@ -138,8 +138,8 @@ func TestLeaveWithABrokenDiskThatIsNeeded(t *testing.T) {
 				if i == 3 {
 					cfg.Store = disk
 				}
-				// A hand-off has a third of LeaveTimeout, which must outlast the short fault.
-				return clusterd.Config{Timing: engine.Fast(), LeaveTimeout: 30 * time.Second, Services: []clusterd.Service{durable.Host(cfg, Counter)}}
+				// The part of the leave in which replicas are copied must outlast the short fault.
+				return clusterd.Config{Timing: engine.Fast(), LeaveTimeout: time.Minute, Services: []clusterd.Service{durable.Host(cfg, Counter)}}
 			}, func(k *clustertest.Kit) {
 				settled(k, replicas, 1, 2, 3)
 				bumps(k, 1, 20, 1)

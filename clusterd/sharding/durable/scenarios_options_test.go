@@ -53,7 +53,7 @@ func (s *shape) stopInTurn() {
 }
 
 // endPause restarts a host that has left, if a shard lacks a majority. A fault can keep a hand-off from
-// finishing, and the shard does not shrink then.
+// finishing.
 func (s *shape) endPause() {
 	paused := func(r durable.Row) bool { return len(s.holders(r)) <= r.Voters/2 }
 	if s.volatile || !s.load.harmed.Load() || !slices.ContainsFunc(s.table(), paused) {
