@@ -120,7 +120,7 @@ type scenario struct {
 }
 
 func newScenario(seed uint64) *scenario {
-	rnd := rand.New(rand.NewPCG(seed, 35)) // in this stream, seed 1 of the default run is short and has every option
+	rnd := rand.New(rand.NewPCG(seed, 7)) // in this stream, seed 1 of the default run is short and has every option
 	oneIn := func(n int) bool { return rnd.IntN(n) == 0 }
 	s := &scenario{rnd: rnd, applicationFault: applicationFaults[seed%uint64(len(applicationFaults))]}
 	s.traits = traits{
