@@ -21,9 +21,8 @@ import (
 const closeAfter = 3 * time.Second
 
 var auctions = durable.Kind[proto.Message]{
-	Name:        "auction",
-	New:         func(id string) durable.Behavior[proto.Message] { return &auction{} },
-	RetryTimers: true, // fire a timer again if its handler fails
+	Name: "auction",
+	New:  func(id string) durable.Behavior[proto.Message] { return &auction{} },
 }
 
 type auction struct{ status auctionpb.Status }

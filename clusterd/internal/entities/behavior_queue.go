@@ -10,8 +10,8 @@ import (
 )
 
 // callQueue holds the calls that a shard actor has not looked at yet. They bypass the shard actor's mailbox, so that
-// commit notifications, alarms and confirmations never wait behind them. It is unbounded unless
-// Kind.MaxQueue is set. Its methods may be called from any goroutine.
+// commit notifications, alarms and confirmations never wait behind them. The node's memory limit
+// bounds it, and so does Kind.MaxQueue if it is set. Its methods may be called from any goroutine.
 type callQueue struct {
 	mu        sync.Mutex
 	calls     []*call // oldest first

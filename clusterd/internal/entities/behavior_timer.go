@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
-	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
-	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 )
@@ -35,21 +33,14 @@ func (x *behaviorExecutor) fire(t *shardstate.Timer, now time.Time) {
 	}
 }
 
-// timerFailed retries or removes a timer whose message has failed. One whose change could not be stored,
-// or whose type is unknown, is always retried.
+// timerFailed retries a timer whose message has failed. The delay grows only if its handler is the cause.
 func (x *behaviorExecutor) timerFailed(c *Context, t timerFired, err error) {
-	e, timers, now, retried := c.entity, x.run.timers, time.Now(), true
-	e.ensureBackoff().timerFailed(t.Name, now)
-	end := &durablepb.Change{Kind: t.Key.Kind, Id: t.Key.ID, Timers: e.rec.EndTimer(t.Name)}
-	switch {
-	case transient(err) || errors.Is(err, errUnreadable):
-		x.run.noteFailedTimer(t.Timer, err.Error(), timerqueue.MinDelay)
-		timers.Retry(t.Timer, timerqueue.MinDelay, now)
-	case e.kind.RetryTimers || x.run.propose(&e.entity, commitlog.Write{Level: c.level, Change: end}) != nil:
-		x.run.noteFailedTimer(t.Timer, err.Error(), timers.Backoff(t.Timer))
-		timers.Retry(t.Timer, timers.Backoff(t.Timer), now)
-	default:
-		retried = false
+	now, delay := time.Now(), x.run.timers.Backoff(t.Timer)
+	if transient(err) || errors.Is(err, errUnreadable) {
+		delay = timerqueue.MinDelay
 	}
-	x.rt.log.Warn("durable timer failed", "kind", t.Key.Kind, "id", t.Key.ID, "timer", t.PublicName(), "retry", retried, "error", err)
+	c.entity.ensureBackoff().timerFailed(t.Name, now)
+	x.run.noteFailedTimer(t.Timer, err.Error(), delay)
+	x.run.timers.Retry(t.Timer, delay, now)
+	x.rt.log.Warn("durable timer failed", "kind", t.Key.Kind, "id", t.Key.ID, "timer", t.PublicName(), "error", err)
 }

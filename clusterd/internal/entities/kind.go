@@ -18,7 +18,6 @@ type Kind struct {
 	Level         Level
 	SnapshotEvery int
 	MaxQueue      int
-	RetryTimers   bool
 	Always        map[string]bool // by id
 	Remember      bool
 

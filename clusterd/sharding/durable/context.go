@@ -94,8 +94,11 @@ func (c *Context) After(d time.Duration, name string, msg proto.Message) error {
 //
 // The timer's handler runs at least once. The timer is removed atomically with the handler's changes,
 // so these apply once. If the handler fails, the error is logged, its changes are discarded, and the
-// timer is removed unless the kind sets RetryTimers. A timer that is due when a message for its entity
-// arrives gets one attempt before that message. It may also overtake earlier messages that are still queued.
+// timer fires again until it succeeds, is canceled or is set again. The delay doubles from a second to a
+// minute, and starts over on a new primary. Other messages are handled meanwhile.
+//
+// A timer that is due when a message for its entity arrives gets one attempt before that message. It may
+// also overtake earlier messages that are still queued.
 //
 // An entity has one timer per name, and a new one replaces the old one. In [Starter.Started], At does
 // not replace a timer that is due. That timer fires first, and the new one then takes its place; if the

@@ -43,11 +43,6 @@ type Kind[M any] struct {
 	// Concurrent senders, and messages that have waited for a new primary, may exceed it. Ref.Send
 	// waits for space only on the primary's node.
 	MaxQueue int
-	// RetryTimers keeps a timer whose handler returns an error or panics, and fires it again until
-	// it succeeds, is cancelled or is set again. The delay doubles from a second to a minute, and
-	// starts over on a new primary. Other messages are handled meanwhile. By default a timer that
-	// fails is logged and removed.
-	RetryTimers bool
 	// KeyTTL is how long an entity remembers the idempotency keys of [AskOnce]. Zero: 1 hour.
 	KeyTTL time.Duration
 	// SkipReplayOnRefusal keeps the behavior of a [Sourced] whose Receive returns an error without
@@ -107,7 +102,7 @@ func (k Kind[M]) kind() (*entities.Kind, error) {
 	}
 	out := &entities.Kind{
 		Name: k.Name, Level: entities.Level(k.Level), SnapshotEvery: k.SnapshotEvery, Remember: k.Remember, Always: map[string]bool{},
-		MaxQueue: k.MaxQueue, RetryTimers: k.RetryTimers, KeyTTL: k.KeyTTL,
+		MaxQueue: k.MaxQueue, KeyTTL: k.KeyTTL,
 		SkipReplayOnRefusal: k.SkipReplayOnRefusal, New: k.instance, Check: (&behaviorChecker{kind: k.Name}).check,
 	}
 	for _, id := range k.Always {

@@ -129,7 +129,7 @@ var errTold = errors.New("a tell has no outcome")
 func newUnruly(l *load, rnd *rand.Rand) *unruly {
 	u := &unruly{load: l, rnd: rnd, attempts: map[string]int{}, outcomes: map[string]error{}}
 	u.kind = durable.Kind[*wrapperspb.StringValue]{
-		Name: "unruly", RetryTimers: true, MaxQueue: 10 * rnd.IntN(2), Remember: rnd.IntN(2) == 0,
+		Name: "unruly", MaxQueue: 10 * rnd.IntN(2), Remember: rnd.IntN(2) == 0,
 		New: func(string) durable.Behavior[*wrapperspb.StringValue] {
 			return &unrulyEntity{unruly: u, state: structpb.Struct{Fields: map[string]*structpb.Value{}}}
 		},

@@ -241,7 +241,7 @@ func testTimersWithoutStart(t *testing.T, entities, timers int64) {
 	}, kind)
 }
 
-func TestRetryTimers(t *testing.T) {
+func TestFailingTimerIsRetried(t *testing.T) {
 	const read, set, tick, cancel = 0, 1, 2, 3
 	for _, end := range []string{"success", "restart", "cancel"} {
 		t.Run(end, func(t *testing.T) {
@@ -264,7 +264,6 @@ func TestRetryTimers(t *testing.T) {
 				}
 				return nil
 			}}.kind("clock")
-			kind.RetryTimers = true
 			durabletest.Run(t, func(k *durabletest.Kit) {
 				kind.Ref(k.System(), "c").Tell(wrapperspb.Int64(set))
 				for i, delay := range []time.Duration{0, 1, 2, 4, 8, 16, 32, 60, 60} {
