@@ -134,7 +134,3 @@ func TestPathFields(t *testing.T) {
 		}
 	}, wildcardRoutes...)
 }
-
-func TestWildcardsFillNothingByDefault(t *testing.T) {
-	run(t, entityhttp.Config{}, func(s site) { s.want(200, `{"Line":1}`, "DELETE /carts/7/x?line=1", "") }, wildcardRoutes...)
-}

@@ -46,7 +46,7 @@ type Config struct {
 	// case, '_' and '-'. {value} fills a request that is not a struct. The field must not be an array or an
 	// object. A value that does not parse, or that the body or a parameter contradicts, has status 400.
 	//
-	// By default, wildcards reach only Identify, and Handler logs a warning if one has a field's name.
+	// By default, wildcards reach only Identify, and Handler returns an error if one has a field's name.
 	PathFields bool
 	// IgnoreUnknownFields accepts a request with fields or URL parameters that its type lacks, and discards
 	// them. By default, it has status 400.

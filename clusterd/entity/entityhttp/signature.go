@@ -62,13 +62,10 @@ func newSignature(h *handler, p pattern, types valueTypes, status int) (signatur
 // pathFieldsOf returns the fields of a request that the wildcards of p fill.
 func (h *handler) pathFieldsOf(p pattern, request apijson.Type) (apijson.PathFields, error) {
 	fields := apijson.NewPathFields(request, slices.DeleteFunc(slices.Clone(p.wildcards), func(name string) bool { return name == "id" }))
-	if h.pathFields {
-		return fields, fields.Check()
+	if !h.pathFields && len(fields.List) > 0 {
+		return fields, fmt.Errorf("the wildcard {%s} has the name of a field: set Config.PathFields to fill that field, or rename the wildcard", fields.List[0].Wildcard)
 	}
-	for _, f := range fields.List {
-		h.via.System().Log().Warn("HTTP route ignores a wildcard that has the name of a field", "route", p.text, "wildcard", f.Wildcard, "hint", "set entityhttp.Config.PathFields")
-	}
-	return apijson.PathFields{}, nil
+	return fields, fields.Check()
 }
 
 // read decodes a request into the value that req points to. It decodes both the URL and the body, so

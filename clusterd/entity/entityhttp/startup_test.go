@@ -42,16 +42,13 @@ func TestWarningsAtStartup(t *testing.T) {
 	var log routeLog
 	onEmbeddedNode(t, slog.New(slog.NewTextHandler(&log, nil)), func(k *clustertest.Kit) {
 		for i, c := range []struct {
-			route      entityhttp.Route
-			pathFields bool
-			want       string
+			route entityhttp.Route
+			want  string
 		}{
 			{route: entityhttp.Call("POST /{id}", 200, closedMethod.Call), want: "closed.method"},
 			{route: entityhttp.Command("POST /{id}", closedCommand), want: "closed.command"},
 			{route: entityhttp.Query("GET /{id}", closedQuery), want: "closed.query"},
 			{route: entityhttp.Events("GET /{id}", closedKind), want: "events of closed"},
-			{route: entityhttp.Query("GET /{id}/{plus}", count), want: "wildcard=plus"},
-			{route: entityhttp.Query("GET /{id}/{plus}", count), pathFields: true},
 			{route: echoRoute[cartLine]("POST /{tenant}/{id}")},
 			{route: entityhttp.Call("POST /{id}", 200, post.Call)},
 			{route: entityhttp.Call("POST /{id}", 200, own)},
@@ -59,7 +56,7 @@ func TestWarningsAtStartup(t *testing.T) {
 			{route: entityhttp.Command("POST /{id}", entity.NewCommand[string](entity.Define[board]("elsewhere"), "ban"))},
 			{route: entityhttp.Events("GET /{id}", boards)},
 		} {
-			_, err := entityhttp.Config{Identify: identify, PathFields: c.pathFields}.Handler(k.Node(1), c.route)
+			_, err := entityhttp.Config{Identify: identify}.Handler(k.Node(1), c.route)
 			check(k.T, err)
 			if got := log.take(); !strings.Contains(got, c.want) || c.want == "" && got != "" {
 				k.T.Errorf("route %d: got the log %q, want %q", i, got, c.want)
@@ -68,12 +65,22 @@ func TestWarningsAtStartup(t *testing.T) {
 	})
 }
 
+func TestWildcardThatNamesAFieldNeedsPathFields(t *testing.T) {
+	inTestKit(t, func(k Kit) {
+		route := entityhttp.Query("GET /{id}/{plus}", count)
+		_, err := entityhttp.Config{Identify: identify}.Handler(k, route)
+		if got := fmt.Sprint(err); !strings.Contains(got, "{plus}") || !strings.Contains(got, "PathFields") {
+			k.Errorf("got %v, want an error that names the wildcard and the option", err)
+		}
+		_, err = entityhttp.Config{Identify: identify, PathFields: true}.Handler(k, route)
+		check(k, err)
+	})
+}
+
 func TestWildcardCannotFillAList(t *testing.T) {
 	inTestKit(t, func(k Kit) {
 		route := echoRoute[[]string]("PUT /{id}/{value}")
-		_, err := entityhttp.Config{Identify: identify}.Handler(k, route)
-		check(k, err)
-		_, err = entityhttp.Config{Identify: identify, PathFields: true}.Handler(k, route)
+		_, err := entityhttp.Config{Identify: identify, PathFields: true}.Handler(k, route)
 		if !strings.Contains(fmt.Sprint(err), "{value}") {
 			k.Errorf("got %v, want an error that names the wildcard", err)
 		}
