@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -29,6 +30,10 @@ type Event struct {
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 	if err := checkArguments(r.Form, []string{"at"}); err != nil {
 		respond(w, nil, err)
+		return
+	}
+	if cannotOutlastWriteTimeout(w, r) {
+		respond(w, nil, refuse(http.StatusInternalServerError, "cannot stream, because a middleware's ResponseWriter has no Unwrap method"))
 		return
 	}
 	ctx, cancel := context.WithCancel(r.Context())
@@ -63,6 +68,12 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 			return // the client has disconnected or stopped reading
 		}
 	}
+}
+
+// cannotOutlastWriteTimeout reports whether the server would break a stream, because w hides its deadline.
+func cannotOutlastWriteTimeout(w http.ResponseWriter, r *http.Request) bool {
+	server, ok := r.Context().Value(http.ServerContextKey).(*http.Server)
+	return ok && server.WriteTimeout > 0 && errors.Is(http.NewResponseController(w).SetWriteDeadline(time.Now().Add(requestTimeout)), http.ErrNotSupported)
 }
 
 func (h *Handler) eventText(e clusterd.Event) string {

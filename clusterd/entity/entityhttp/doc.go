@@ -47,6 +47,9 @@
 // denial has its own status if the stream has not begun, as in a reconnection. The server's timeouts do not
 // end streams, and a slow client never delays the entity.
 //
+// A stream needs the connection's deadlines. Behind middleware whose ResponseWriter hides them from
+// [net/http.ResponseController], it fails with status 500, and the log names the missing Unwrap method.
+//
 // # Memory
 //
 // A handler limits the memory that its large requests and results hold together. The excess waits for a few

@@ -121,8 +121,8 @@ func (h *handler) accept(w http.ResponseWriter, r *http.Request, s signature, re
 
 // serveStream lets produce send events until its context ends.
 func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signature, req any, produce func(ctx context.Context, id string, out *stream) error) error {
-	if !canFlush(w) {
-		return errors.New("cannot stream, because a middleware's ResponseWriter has neither Unwrap nor Flush")
+	if !canFlush(w) || lacksDeadlines(w, r) {
+		return errors.New("cannot stream, because a middleware's ResponseWriter has no Unwrap method")
 	}
 	lifetime, cancel := context.WithTimeout(r.Context(), h.maxStreamTime-rand.N(h.maxStreamTime/10+1)) // spreads reconnections
 	defer cancel()

@@ -3,6 +3,7 @@ package entityhttp
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -147,6 +148,12 @@ func (s *stream) flush(text []byte) error {
 
 // setDeadline does nothing for a writer without deadlines, such as a test's recorder.
 func (s *stream) setDeadline(t time.Time) { _ = s.control.SetWriteDeadline(t) }
+
+// lacksDeadlines reports whether w hides the deadlines of a server's connection. The server's WriteTimeout would
+// then break a stream, and a client that has stopped reading would hold it forever.
+func lacksDeadlines(w http.ResponseWriter, r *http.Request) bool {
+	return r.Context().Value(http.ServerContextKey) != nil && errors.Is(http.NewResponseController(w).SetWriteDeadline(time.Time{}), http.ErrNotSupported)
+}
 
 // canFlush reports whether a ResponseController can flush w. Trying it would send the status.
 func canFlush(w http.ResponseWriter) bool {
