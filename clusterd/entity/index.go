@@ -74,15 +74,17 @@ func declareIndex(k *kindDecl, value, page reflect.Type, name string) *indexDecl
 // A group is named like an entity. Its entries are sorted by the first 250 bytes of their order, and then
 // by id. If f panics or returns an entry that cannot be stored, the turn fails.
 //
-// f must depend only on its arguments. If you change only f or a function of [ReadVersion], run pandoctl
-// reindex after the deployment, or the entities that do not change keep their former entries.
+// f must depend only on its arguments. A new executable may have changed f or a function of [ReadVersion], so
+// after each deployment the nodes compute all entries again in the background, and update those that differ.
+// Until then, List may return entries of the former function. pandoctl reindex does the same faster, and waits
+// for the result.
 func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, value V)) Handler {
 	list := x.List.HandleView(func(v *View[None], span Span[string]) ([]Item[string, V], error) {
 		return readPage[string, V](x.decl.entries, readyTurn(v), groupSpan(span)), nil
 	})
 	list.isNil = f == nil
 	list.second = new(x.Count.HandleView(x.decl.countEntries))
-	list.attach = x.decl.attach(func(id string, state any) (string, string, any) {
+	list.attach = x.decl.attach(f, func(id string, state any) (string, string, any) {
 		group, order, value := f(id, state.(*S))
 		return group, order, &value
 	})
@@ -92,12 +94,16 @@ func (x Index[V, S]) Handle(f func(id string, state *S) (group, order string, va
 // entryFunc is the function of [Index.Handle], with pointers to the state and the value.
 type entryFunc func(id string, state any) (group, order string, value any)
 
+// attach returns the function that adds the index to a host. f wraps the user's function.
+//
 //go:noinline
-func (x *indexDecl) attach(f entryFunc) func(*host) error {
+func (x *indexDecl) attach(user any, f entryFunc) func(*host) error {
 	return func(h *host) error {
 		k, err := h.kind(x.kind)
 		if err == nil {
-			k.Indexes = append(k.Indexes, &typed.Index{Name: x.name, Groups: x.entries.kind.stored, Declaration: x.declaration(), Entry: x.entry(f)})
+			k.Indexes = append(k.Indexes, &typed.Index{
+				Name: x.name, Groups: x.entries.kind.stored, Declaration: x.declaration(), Program: programOf(user), Entry: x.entry(f),
+			})
 		}
 		return err
 	}

@@ -20,7 +20,7 @@ func indexCommands() []command {
 	return []command{{
 		name: "reindex", args: "KIND INDEX", minArgs: 2, maxArgs: 2,
 		about: "compute the entries of an index again, and wait for that",
-		details: "Run it after changing an index's function, once all nodes have the change. The index keeps serving. " +
+		details: "The nodes do this slowly after each deployment. Run it to have a changed function take effect sooner. The index keeps serving. " +
 			"Progress goes to standard error. Exits with 1 if entities were skipped. Ctrl-C stops the wait, but the nodes continue.",
 		run: withToken(reindex),
 	}}

@@ -51,6 +51,11 @@ type node struct {
 func (k *Kit) start(sys *actor.System, app *typed.Application, open func(entities.Config) (*entities.Alone, error)) {
 	k.Helper()
 	app.CommitAllEvents, app.NoReminderTimer, app.RunIfRefused = true, true, true
+	for _, kind := range app.Kinds { // order: independent
+		for _, index := range kind.Indexes {
+			index.Program = fmt.Append(nil, sys.UID()) // each deployment stands for another executable
+		}
+	}
 	app.Intercept = func(topic string, message any) {
 		k.mu.Lock()
 		defer k.mu.Unlock()

@@ -23,6 +23,8 @@ const (
 	maxSkippedPause = time.Minute
 	// repeatPassAfter is the longest time until a pass looks for the skipped entities that a note does not name.
 	repeatPassAfter = time.Hour
+	// maxPagePause bounds the pause after a page of a precautionary pass.
+	maxPagePause = time.Second
 )
 
 // backfill is the goroutine that brings the entries of one shard in one index up to date, or removes them.
@@ -156,7 +158,7 @@ func (b *backfill) visitPage(p *durablepb.IndexProgress) (v *indexVisit, more bo
 		return v.firstError(isRefused)
 	}
 	pollUntil(b.ctx, func() bool {
-		err := b.shard.host.slots.do(b.ctx, attempt)
+		err := b.inSlot(p, attempt)
 		if err != nil && b.ctx.Err() == nil {
 			run.rt.log.Warn("index backfill is delayed", "index", typed.DeclaredName(b.index), "shard", run.shard.index, "error", err)
 			run.delays.Wait(b.passKey, delays.Wait{For: "the shard to commit"}, time.Now())
@@ -166,6 +168,25 @@ func (b *backfill) visitPage(p *durablepb.IndexProgress) (v *indexVisit, more bo
 		return err == nil
 	})
 	return v, more
+}
+
+// inSlot limits the load that passes cause. Every deployment causes a precautionary pass, which usually changes
+// nothing, so a node spends at most half of its time on those.
+func (b *backfill) inSlot(p *durablepb.IndexProgress, visit func() error) error {
+	if !isPrecautionary(p) {
+		return b.shard.host.slots.do(b.ctx, visit)
+	}
+	return b.shard.host.precautionSlot.do(b.ctx, func() error {
+		began := time.Now()
+		err := visit()
+		_ = wait.For(b.ctx, min(time.Since(began), maxPagePause))
+		return err
+	})
+}
+
+// isPrecautionary reports whether only a new executable has caused the current pass.
+func isPrecautionary(p *durablepb.IndexProgress) bool {
+	return p.Precautionary && p.Phase == durablepb.IndexProgress_READY
 }
 
 func idsOf(page shardstate.FeedPage) (ids []string) {
@@ -207,9 +228,12 @@ func (b *backfill) awaitDelivery(groups []string) {
 	})
 }
 
-// waitFor calls wait, and tells the operator if that takes long.
+// waitFor calls wait, and tells the operator if that takes long. A precautionary pass waits silently, because
+// a healthy deployment may take any time.
 func (b *backfill) waitFor(what string, wait func()) {
-	b.shard.run.delays.Wait(b.passKey, delays.Wait{For: what}, time.Now())
+	if !isPrecautionary(b.progress()) {
+		b.shard.run.delays.Wait(b.passKey, delays.Wait{For: what}, time.Now())
+	}
 	wait()
 	b.shard.run.delays.Forget(b.passKey)
 }

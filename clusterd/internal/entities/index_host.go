@@ -21,8 +21,9 @@ type indexHost struct {
 	rt       *Runtime
 	declared map[string]declaredIndex
 	indexers []atomic.Pointer[indexer] // by shard; nil while this node does not serve it
-	// Passes use slots. Skipped entities have their own, because they may be slow to fail.
-	slots, retrySlots slotPool
+	// Passes use slots. Skipped entities have their own, because they may be slow to fail. Precautionary
+	// passes share one.
+	slots, retrySlots, precautionSlot slotPool
 
 	mu      sync.Mutex
 	surveys map[surveyID]*survey
@@ -32,11 +33,12 @@ type indexHost struct {
 func newIndexHost(rt *Runtime) *indexHost {
 	h := &indexHost{
 		rt: rt, declared: map[string]declaredIndex{}, indexers: make([]atomic.Pointer[indexer], rt.cfg.Shards),
-		slots: make(slotPool, backfillShards), retrySlots: make(slotPool, backfillShards), surveys: map[surveyID]*survey{},
+		slots: make(slotPool, backfillShards), retrySlots: make(slotPool, backfillShards), precautionSlot: make(slotPool, 1),
+		surveys: map[surveyID]*survey{},
 	}
 	for _, k := range rt.host.Kinds { // order: into a map
 		for _, x := range k.Indexes {
-			h.declared[x.Groups] = declaredIndex{k.Name, x.Declaration}
+			h.declared[x.Groups] = declaredIndex{k.Name, x.Declaration, x.Program}
 		}
 	}
 	h.answerSurveys()

@@ -23,8 +23,8 @@ type indexNotes = map[string]*durablepb.IndexProgress
 
 // declaredIndex is an index of the program.
 type declaredIndex struct {
-	kind        string // of the listed entities
-	declaration []byte // see typed.Index
+	kind                 string // of the listed entities
+	declaration, program []byte // see typed.Index
 }
 
 // adoptIndexes updates the notes for the program of a new primary. It reports whether they must be committed
@@ -39,13 +39,17 @@ func adoptIndexes(notes indexNotes, declared map[string]declaredIndex) (urgent b
 		case !isDeclared:
 			notes[index], urgent = &durablepb.IndexProgress{Phase: durablepb.IndexProgress_UNDECLARED, Kind: p.Kind}, true
 		case !trusted || !bytes.Equal(p.Declaration, d.declaration):
-			p.Declaration, urgent = d.declaration, true
+			p.Declaration, p.Program, urgent = d.declaration, d.program, true
 			invalidateEntries(p)
+		case !bytes.Equal(p.Program, d.program):
+			precautionary := (!p.Stale || p.Precautionary) && len(p.Skipped) == 0
+			invalidateEntries(p)
+			p.Program, p.Precautionary, urgent = d.program, precautionary && p.Stale, true
 		}
 	}
 	for index, d := range declared { // order: the same
 		if p := notes[index]; p == nil || p.Phase == durablepb.IndexProgress_UNDECLARED {
-			notes[index] = &durablepb.IndexProgress{Kind: d.kind, Declaration: d.declaration}
+			notes[index] = &durablepb.IndexProgress{Kind: d.kind, Declaration: d.declaration, Program: d.program}
 			urgent = urgent || p.GetAfter() != "" // a removal must not continue from there
 		}
 	}
@@ -57,6 +61,7 @@ func adoptIndexes(notes indexNotes, declared map[string]declaredIndex) (urgent b
 
 // invalidateEntries records that any entry may be wrong. The first pass continues, because lists wait for it.
 func invalidateEntries(p *durablepb.IndexProgress) {
+	p.Precautionary = false
 	if p.Phase == durablepb.IndexProgress_BUILDING {
 		p.Stale = p.After != ""
 		return
@@ -82,7 +87,7 @@ func advancePass(p *durablepb.IndexProgress, ids, skipped []string, more bool) {
 			requestPass(p)
 		}
 	default:
-		p.Stale = false
+		p.Stale, p.Precautionary = false, false
 	}
 }
 

@@ -405,6 +405,8 @@ type IndexProgress struct {
 	Visited       uint64                 `protobuf:"varint,6,opt,name=visited,proto3" json:"visited,omitempty"`                            // the number of entities in the current or latest pass
 	Skipped       []string               `protobuf:"bytes,7,rep,name=skipped,proto3" json:"skipped,omitempty"`                             // some entities whose entries could not be updated
 	MoreSkipped   uint64                 `protobuf:"varint,8,opt,name=more_skipped,json=moreSkipped,proto3" json:"more_skipped,omitempty"` // the number of the others
+	Program       []byte                 `protobuf:"bytes,9,opt,name=program,proto3" json:"program,omitempty"`                             // that serves the shard; see typed.Index
+	Precautionary bool                   `protobuf:"varint,10,opt,name=precautionary,proto3" json:"precautionary,omitempty"`               // the entries are stale only because the program has changed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -495,6 +497,20 @@ func (x *IndexProgress) GetMoreSkipped() uint64 {
 	return 0
 }
 
+func (x *IndexProgress) GetProgram() []byte {
+	if x != nil {
+		return x.Program
+	}
+	return nil
+}
+
+func (x *IndexProgress) GetPrecautionary() bool {
+	if x != nil {
+		return x.Precautionary
+	}
+	return false
+}
+
 var File_pando_durable_maps_proto protoreflect.FileDescriptor
 
 const file_pando_durable_maps_proto_rawDesc = "" +
@@ -523,7 +539,7 @@ const file_pando_durable_maps_proto_rawDesc = "" +
 	"\x05index\x18\x01 \x01(\tR\x05index\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x10\n" +
 	"\x03key\x18\x03 \x01(\fR\x03key\x12\x16\n" +
-	"\x06digest\x18\x04 \x01(\fR\x06digest\"\xc2\x02\n" +
+	"\x06digest\x18\x04 \x01(\fR\x06digest\"\x82\x03\n" +
 	"\rIndexProgress\x12;\n" +
 	"\x05phase\x18\x01 \x01(\x0e2%.pando.durable.v1.IndexProgress.PhaseR\x05phase\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -532,7 +548,10 @@ const file_pando_durable_maps_proto_rawDesc = "" +
 	"\x05stale\x18\x05 \x01(\bR\x05stale\x12\x18\n" +
 	"\avisited\x18\x06 \x01(\x04R\avisited\x12\x18\n" +
 	"\askipped\x18\a \x03(\tR\askipped\x12!\n" +
-	"\fmore_skipped\x18\b \x01(\x04R\vmoreSkipped\";\n" +
+	"\fmore_skipped\x18\b \x01(\x04R\vmoreSkipped\x12\x18\n" +
+	"\aprogram\x18\t \x01(\fR\aprogram\x12$\n" +
+	"\rprecautionary\x18\n" +
+	" \x01(\bR\rprecautionary\";\n" +
 	"\x05Phase\x12\f\n" +
 	"\bBUILDING\x10\x00\x12\t\n" +
 	"\x05BUILT\x10\x01\x12\t\n" +

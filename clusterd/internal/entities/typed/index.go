@@ -24,6 +24,8 @@ type Index struct {
 	Groups string
 	// Declaration is a digest of the kind's version and the type of the values.
 	Declaration []byte
+	// Program identifies the code of Entry. It also differs between most programs in which that code is the same.
+	Program []byte
 	// Entry computes the entry for a stored state. An empty group means that there is none.
 	Entry func(t *Turn, state []byte) (group, order string, value []byte)
 }
