@@ -166,36 +166,6 @@ func TestWritesAfterDeleteAreLogged(t *testing.T) {
 	})
 }
 
-func TestDeletionThatLeavesGuardedEventsIsLoggedOnce(t *testing.T) {
-	for name, test := range map[string]struct {
-		locker
-		guarded bool
-		want    int
-	}{
-		"guarded":   {newLocker(entity.KeepFullHistory()), true, 1},
-		"unguarded": {newLocker(entity.KeepFullHistory()), false, 0},
-		"purged":    {newLocker(entity.KeepFullHistory(), entity.PurgeOnDelete()), true, 0},
-	} {
-		l := test.locker
-		l.test(t, name, func(s *shard) {
-			handlers := l.program()
-			if test.guarded {
-				handlers = append(handlers, l.Allow(func(*entity.View[account]) error { return nil }, l.run, l.said))
-			}
-			log := s.restartWithLog(handlers)
-			l.do(&s.user, (*turn).Delete)
-			l.do(&s.user, l.storeAndSay)
-			l.do(&s.user, func(c *turn) { c.Delete(); c.EraseHistory() })
-			equal(s, "warnings without a history", log.count("PurgeOnDelete"), 0)
-			for range 2 {
-				l.do(&s.user, l.storeAndSay)
-				s.must(l.Delete(s.Context(), s, "a"))
-			}
-			equal(s, "warnings", log.count("PurgeOnDelete"), test.want)
-		})
-	}
-}
-
 func TestAnonymousCallerIsNobody(t *testing.T) {
 	ada := entity.Identity{Subject: "ada"}
 	equal(t, "ada is ada, bob and the unset owner", [3]bool{ada.Is("ada"), ada.Is("bob"), ada.Is("")}, [3]bool{true})

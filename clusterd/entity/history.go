@@ -25,7 +25,8 @@ func (r Record[V]) Cursor() Cursor {
 // History yields the events that an entity has kept, oldest first, including those of every write that
 // was acknowledged before the call. Each value has the type of its event; see [Event.From]. A long
 // history is read in pages, so events that are removed meanwhile may be missing. The guards of
-// [Kind.Allow] run before each page.
+// [Kind.Allow] run before each page. For a caller with an identity, a deletion of the entity removes the
+// events so far: see [WithIdentity].
 //
 // If an event is not declared or cannot be decoded, History yields a record without a value together with
 // an error, and continues. Any other error comes with the zero record, and ends the sequence.

@@ -27,10 +27,10 @@ func (who Identity) Is(subject string) bool { return subject != "" && who.Subjec
 
 // WithIdentity returns a context whose calls and reads carry a copy of an identity. It reaches guards and
 // handlers, and follows [Query.Read]. It is never stored, so timers, sends and tasks are anonymous.
+//
+// With such a context, even for the zero Identity, a history begins after the entity's latest deletion, because
+// the earlier events may belong to another user. Without one, the program reads the whole history.
 func WithIdentity(ctx context.Context, who Identity) context.Context {
-	if who.Subject == "" && len(who.Claims) == 0 {
-		return typed.WithIdentity(ctx, nil)
-	}
 	return typed.WithIdentity(ctx, &durablepb.Identity{Subject: who.Subject, Claims: maps.Clone(who.Claims)})
 }
 

@@ -70,6 +70,7 @@ var scenarios = map[string]func(*cluster) (afterRestart func(*cluster)){
 	"indexes follow their entities":  indexes,
 	"histories are bounded":          boundedHistories,
 	"histories can be erased":        erasedHistories,
+	"deletions hide earlier events":  reusedIDs,
 	"projections resume and rebuild": projections,
 }
 

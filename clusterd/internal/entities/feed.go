@@ -40,7 +40,7 @@ type feedRun struct {
 	pending  *durablepb.FeedState         // includes the changes that are not committed yet
 	dirty    bool                         // pending has changes that are not proposed, other than Last
 	hasEpoch bool                         // this run has numbered an entry
-	reserved bool                         // a build has taken the number pending.Last, and no entry has it yet
+	reserved bool                         // a build or a deletion has taken the number pending.Last, and no entry has it yet
 	retrying bool                         // a call of flush is scheduled
 	newest   map[shardstate.Source]uint64 // the highest number that this run has given to an entry of each source
 
@@ -135,6 +135,16 @@ func (f *feedRun) nextNumber() uint64 {
 	}
 	f.pending.Last, f.reserved = f.pending.Last+1, false
 	return f.pending.Last
+}
+
+// lastAfter returns the highest number once the results of prepare are added. A new epoch begins with a
+// number that cannot be predicted, so lastAfter reserves that one.
+func (f *feedRun) lastAfter(entries []*durablepb.FeedEntry) uint64 {
+	if len(entries) > 0 && !f.hasEpoch {
+		f.nextNumber()
+		f.reserved = true
+	}
+	return f.pending.Last + uint64(len(entries))
 }
 
 // prepare returns the entries of a turn and the space that they need in its command, or why the shard

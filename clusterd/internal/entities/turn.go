@@ -106,6 +106,9 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	if err != nil {
 		return err
 	}
+	if t.MarksDeletion {
+		t.NumberDeletion(x.feed.lastAfter(entries))
+	}
 	w := commitlog.Write{Level: Quorum, Change: ch, Receipt: r, Unparked: t.PurgedParked, PurgedReplies: t.PurgedReplies, FeedBytes: size}
 	if t.Unparked != nil {
 		w.Unparked = append(w.Unparked, t.Unparked)

@@ -97,6 +97,8 @@ func (h *heldReads) queryOf(m *call, attempt *durablepb.Call) heldread.Query {
 	r := typed.Request{Kind: key.Kind, ID: key.ID, Method: attempt.MethodName(), Data: attempt.Request, OptionalFields: attempt.OptionalFields, Query: true}
 	if method := rt.host.kind(key.Kind).Methods[r.Method]; method == nil || method.SeesIdentity {
 		r.Identity = attempt.Identity() // otherwise it cannot affect the outcome, and all callers share one
+	} else if r.Method == typed.EventsQuery && attempt.Identity() != nil {
+		r.Identity = new(durablepb.Identity) // see typed.Turn.HiddenUpTo
 	}
 	inputs, _ := proto.MarshalOptions{Deterministic: true}.Marshal(&durablepb.Call{ // the attempt has valid text
 		Request: r.Data, OptionalFields: r.OptionalFields, Extension: &durablepb.Extension{Method: r.Method, Identity: r.Identity},

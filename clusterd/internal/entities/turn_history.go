@@ -21,8 +21,9 @@ type historyPages struct{ reads singleflight.Group }
 func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outcome {
 	last, command := feed.pending.Last, feed.proposed
 	return func(t *typed.Turn) *durablepb.Outcome {
+		hidden := t.HiddenUpTo()
 		forward := func(after uint64) (shardstate.FeedPage, error) {
-			page, err := h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: after})
+			page, err := h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: max(after, hidden)})
 			if i := slices.IndexFunc(page.Entries, func(e *durablepb.FeedEntry) bool { return e.Number > last }); i >= 0 {
 				// The later events may have displaced the oldest ones, which a reader detects by counting all.
 				page.Entries, page.More = page.Entries[:i], after == 0 && i > 0
@@ -30,7 +31,11 @@ func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outco
 			return page, err
 		}
 		return t.ReadEvents(forward, func() (shardstate.FeedPage, error) {
-			return h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: last + 1, NewestFirst: true})
+			page, err := h.read(t, feed, command, &durablepb.HistoryRequest{Kind: t.Kind.Name, After: last + 1, NewestFirst: true})
+			if len(page.Entries) > 0 && page.Entries[0].Number <= hidden {
+				return shardstate.FeedPage{}, err
+			}
+			return page, err
 		})
 	}
 }

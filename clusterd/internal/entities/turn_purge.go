@@ -69,10 +69,6 @@ func (rt *Runtime) warnOfDeletion(t *typed.Turn, method string) {
 	if t.Discarded != 0 {
 		rt.log.Warn("writes after Delete are discarded", "kind", typed.DeclaredName(t.Kind.Name), "id", t.ID, "method", method, "writes", t.Discarded.String())
 	}
-	if t.LeavesGuardedHistory {
-		rt.log.Warn("deleted entity leaves a history that the next owner of its ID may read", "kind", typed.DeclaredName(t.Kind.Name), "id", t.ID,
-			"remedy", "define the kind with entity.PurgeOnDelete")
-	}
 }
 
 var (

@@ -21,8 +21,6 @@ const (
 	extensionTTL = time.Hour
 	// neededTTL is how long a method keeps a longer timeout without using it. It covers a daily timer.
 	neededTTL = 26 * time.Hour
-	// fatalCode marks the outcome of a turn that has not run, because it crashes its process.
-	fatalCode = "$fatal"
 )
 
 // turnRunner runs the handlers of one run, each on its own goroutine, and stops waiting for those that
@@ -169,7 +167,7 @@ func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	if err != nil {
 		outcome := refusal(err)
 		if errors.Is(err, contain.ErrFatal) {
-			outcome.Status, outcome.Code = durablepb.Outcome_INVALID, fatalCode
+			outcome.Status, outcome.Code = durablepb.Outcome_INVALID, typed.FatalCode
 		}
 		returned(outcome)
 		return

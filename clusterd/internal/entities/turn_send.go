@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
@@ -132,17 +133,9 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 		ch.Taken = takenMark(d, send)
 		if failure = x.commit(a, t, ch, nil); failure == nil {
 			delete(x.failedSends, source)
+			x.reportFatalSend(t, sendID(d.Shard, send), outcome)
 		}
 		return failure
-	}
-	if outcome.Code == fatalCode {
-		t.ParkSend(send.Type, outcome)
-		failure := take()
-		if failure != nil {
-			return failure
-		}
-		x.recovery.Report(sendID(d.Shard, send), describeWork("send to", a.key, send.Type), t.ParkedID)
-		return nil
 	}
 	if outcome.Status == durablepb.Outcome_OK {
 		t.Touch()
@@ -168,4 +161,16 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 	}
 	t.Return(send.Type, outcome)
 	return take()
+}
+
+// reportFatalSend lets the shard that parks a send report the crashes that it has caused. id is that of the
+// send which t has taken: the fatal one, or its returning failure.
+func (x *turnExecutor) reportFatalSend(t *typed.Turn, id contain.WorkID, outcome *durablepb.Outcome) {
+	crashed := outcome.Code == typed.FatalCode
+	if t.Parked != nil && (crashed || t.In.Outcome.GetCode() == typed.FatalCode) {
+		to := t.Parked.To
+		x.recovery.Report(id, describeWork("send to", shardstate.Key{Kind: to.Kind, ID: to.Id}, to.Method), t.ParkedID)
+	} else if crashed {
+		x.recovery.Forgive(id)
+	}
 }

@@ -64,7 +64,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	r.finish = func(outcome *durablepb.Outcome) {
 		attempted()
 		switch {
-		case outcome.Code == fatalCode:
+		case outcome.Code == typed.FatalCode:
 			t.ParkTimer(timer.Name, method.Name, outcome)
 			outcome = x.commit(a, t, t.Change(), nil)
 			if outcome == nil {

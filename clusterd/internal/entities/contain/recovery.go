@@ -138,7 +138,7 @@ func (r *Recovery) Careful(ctx context.Context) (careful bool) {
 // Report tells the operator about work that was refused with [ErrFatal]. parked is its id if it was parked.
 func (r *Recovery) Report(work WorkID, what, parked string) {
 	r.node.cfg.Log.Error("entity work was stopped because it crashes its process", "work", what)
-	r.update(func(t *suspects.Tracker) bool { return t.Report(uint64(work), what, parked) })
+	r.update(func(t *suspects.Tracker) bool { return t.Report(uint64(work), what, parked, r.node.cfg.Now()) })
 }
 
 // Forgive lets work run again that was refused with [ErrFatal].

@@ -272,7 +272,7 @@ func (x *Call) GetExtension() *Extension {
 type Extension struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Method        string                 `protobuf:"bytes,1,opt,name=method,proto3" json:"method,omitempty"`
-	Identity      *Identity              `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"` // not set if the caller is anonymous
+	Identity      *Identity              `protobuf:"bytes,2,opt,name=identity,proto3" json:"identity,omitempty"` // empty for an anonymous user; not set if the program calls on its own behalf
 	Hold          *Hold                  `protobuf:"bytes,3,opt,name=hold,proto3" json:"hold,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -767,7 +767,7 @@ type Invocation struct {
 	Schedule  *Schedule              `protobuf:"bytes,3,opt,name=schedule,proto3" json:"schedule,omitempty"` // of a repeating timer
 	Since     int64                  `protobuf:"fixed64,4,opt,name=since,proto3" json:"since,omitempty"`     // when a task was started, or an expiring entity was used
 	TaskKey   string                 `protobuf:"bytes,5,opt,name=task_key,json=taskKey,proto3" json:"task_key,omitempty"`
-	Cancelled bool                   `protobuf:"varint,6,opt,name=cancelled,proto3" json:"cancelled,omitempty"` // the task is to stop
+	Cancelled bool                   `protobuf:"varint,6,opt,name=cancelled,proto3" json:"cancelled,omitempty"` // the task is to stop; in its outcome, it was
 	// A send names its sender and the method that handles a failure. A returning failure names the
 	// receiver and the method that failed.
 	Peer           *Target  `protobuf:"bytes,7,opt,name=peer,proto3" json:"peer,omitempty"`
@@ -779,6 +779,8 @@ type Invocation struct {
 	AwaitsPermit   bool     `protobuf:"varint,101,opt,name=awaits_permit,json=awaitsPermit,proto3" json:"awaits_permit,omitempty"`           // the task must not run; it is due when it is given up
 	HistoryOnly    bool     `protobuf:"varint,102,opt,name=history_only,json=historyOnly,proto3" json:"history_only,omitempty"`              // an expiry spares the timers of an entity without a state or items
 	Purge          *Purge   `protobuf:"bytes,103,opt,name=purge,proto3" json:"purge,omitempty"`
+	LastEvent      uint64   `protobuf:"fixed64,104,opt,name=last_event,json=lastEvent,proto3" json:"last_event,omitempty"` // of a deletion mark: the events up to this number precede the deletion
+	Fallback       string   `protobuf:"bytes,105,opt,name=fallback,proto3" json:"fallback,omitempty"`                      // of a send that returns to be parked: the method that handles a failure of its retry
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -916,6 +918,20 @@ func (x *Invocation) GetPurge() *Purge {
 		return x.Purge
 	}
 	return nil
+}
+
+func (x *Invocation) GetLastEvent() uint64 {
+	if x != nil {
+		return x.LastEvent
+	}
+	return 0
+}
+
+func (x *Invocation) GetFallback() string {
+	if x != nil {
+		return x.Fallback
+	}
+	return ""
 }
 
 // Purge is the progress of a purge that needs more than one turn.
@@ -1568,7 +1584,7 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\n" +
 	"\x06FAILED\x10\x03\x12\v\n" +
 	"\aREFUSED\x10\x04\x12\v\n" +
-	"\aINVALID\x10\x05\"\x9e\x05\n" +
+	"\aINVALID\x10\x05\"\xd9\x05\n" +
 	"\n" +
 	"Invocation\x12\x18\n" +
 	"\arequest\x18\x01 \x01(\fR\arequest\x12=\n" +
@@ -1586,7 +1602,10 @@ const file_pando_durable_typed_proto_rawDesc = "" +
 	"\blimit_id\x18d \x01(\tR\alimitId\x12#\n" +
 	"\rawaits_permit\x18e \x01(\bR\fawaitsPermit\x12!\n" +
 	"\fhistory_only\x18f \x01(\bR\vhistoryOnly\x12-\n" +
-	"\x05purge\x18g \x01(\v2\x17.pando.durable.v1.PurgeR\x05purge\x1a8\n" +
+	"\x05purge\x18g \x01(\v2\x17.pando.durable.v1.PurgeR\x05purge\x12\x1d\n" +
+	"\n" +
+	"last_event\x18h \x01(\x06R\tlastEvent\x12\x1a\n" +
+	"\bfallback\x18i \x01(\tR\bfallback\x1a8\n" +
 	"\n" +
 	"TraceEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +

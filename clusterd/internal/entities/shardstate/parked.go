@@ -46,8 +46,8 @@ func (x *parkedIndex) ownerOf(s *durablepb.Send) Key {
 
 // ParkedBy returns up to limit parked sends of an entity whose numbers are at most upTo, in no order.
 //
-// A parked send belongs to its sender. The exception is one that has crashed a receiver in another shard,
-// because it is parked there.
+// A parked send belongs to its sender. One that was stored in another shard than the sender's belongs to
+// its receiver.
 func (st *State) ParkedBy(entity Key, upTo uint64, limit int) (sends []*durablepb.Send) {
 	st.mu.RLock()
 	defer st.mu.RUnlock()

@@ -128,8 +128,11 @@ func (t *Tracker) End(id uint64, finished bool, now int64) (changed bool) {
 	return true
 }
 
-// Report describes guilty work for the operator. parked may be empty.
-func (t *Tracker) Report(id uint64, text, parked string) (changed bool) {
+// Report describes guilty work for the operator, even if it has run in another shard. parked may be empty.
+func (t *Tracker) Report(id uint64, text, parked string, now int64) (changed bool) {
+	if t.suspects[id] == nil && len(t.suspects) < maxSuspects {
+		t.suspects[id] = &durablepb.Suspect{Crashes: MinCrashes, Used: now}
+	}
 	s := t.suspects[id]
 	if s != nil {
 		s.Report, s.Parked = text, parked

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 	"unicode/utf8"
 
@@ -77,8 +76,6 @@ type Kind struct {
 	Indexes []*Index
 	// Subjects are the types of its states, requests, results, events and items.
 	Subjects []*shape.Subject
-
-	warnedOfHistory atomic.Bool // see DeletionEffects.LeavesGuardedHistory
 }
 
 // Editor converts between the data of a state, without its version, and JSON.

@@ -23,8 +23,8 @@ type Storage interface {
 type DeletionEffects struct {
 	// Discarded holds the parts that the handler has written after the deletion.
 	Discarded shardstate.Parts
-	// LeavesGuardedHistory asks for a warning. It is set for at most one turn of a kind.
-	LeavesGuardedHistory bool
+	// MarksDeletion means that the entity keeps events, and that the runtime must call [Turn.NumberDeletion].
+	MarksDeletion bool
 
 	// These fields list what a purge removes. A task is given by the name of its timer.
 	PurgedTasks   []string
@@ -58,16 +58,13 @@ func (t *Turn) concludeDeletion() {
 		t.beginPurge()
 		return
 	}
-	k := t.Kind
-	warns := k.Guarded && k.History != 0 && !k.warnedOfHistory.Load()
-	if !warns && !k.expiresHistory() || !t.leavesEvents() {
+	// A kind that no longer keeps a history may still have stored ones.
+	if mayHaveEvents := len(t.Kind.Events) > 0 || t.Kind.Unhosted; !mayHaveEvents || !t.leavesEvents() {
 		return
 	}
-	if warns {
-		t.LeavesGuardedHistory = k.warnedOfHistory.CompareAndSwap(false, true)
-	}
-	if k.expiresHistory() {
-		t.useReserveForDeletion()
+	t.useReserveForDeletion()
+	t.markDeletion()
+	if t.Kind.expiresHistory() {
 		t.expireHistoryLater()
 	}
 }
@@ -78,8 +75,8 @@ func (t *Turn) useReserveForDeletion() { t.UsesReserve = t.UsesReserve || len(t.
 // leavesEvents reports whether the entity has a history after the turn. An unreadable one counts, because it
 // must not prevent a deletion.
 func (t *Turn) leavesEvents() bool {
-	if len(t.Events) > 0 || t.ErasesHistory {
-		return len(t.Events) > 0
+	if adds := len(t.Events) > 0 && t.Kind.History != 0; adds || t.ErasesHistory {
+		return adds
 	}
 	if err := t.Storage.Sync(t.Context); err != nil {
 		return true
@@ -90,8 +87,11 @@ func (t *Turn) leavesEvents() bool {
 
 // deletesTimer reports whether a deletion removes the timer of this stored name.
 func (t *Turn) deletesTimer(name string) bool {
-	if name == expiryTimer {
+	switch name {
+	case expiryTimer:
 		return !t.keepsExpiry
+	case deletionMark:
+		return !t.MarksDeletion
 	}
 	return name != purgeTimer && !strings.HasPrefix(name, shardstate.TaskPrefix)
 }

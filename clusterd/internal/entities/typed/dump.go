@@ -106,7 +106,7 @@ func (d *dumper) readState(after *dumpPosition) error {
 }
 
 func (d *dumper) readTimers(after *dumpPosition) error {
-	for _, t := range d.turn.Record.Timers {
+	for _, t := range d.turn.listedTimers() {
 		if t.Name > string(after.GetKey()) {
 			at := &dumpPosition{Part: durablepb.DumpPosition_TIMER, Key: []byte(t.Name)}
 			d.add(&durablepb.DumpRecord{Position: at, Data: t.Msg.Data, Type: t.Msg.Type, Time: t.Due})

@@ -17,7 +17,7 @@ const maxIdentityBytes = 4 << 10
 
 type identityKey struct{}
 
-// WithIdentity returns a context with an identity, which is nil for an anonymous caller. It must not be
+// WithIdentity returns a context with an identity, which is empty for an anonymous user. It must not be
 // modified afterwards.
 func WithIdentity(ctx context.Context, who *durablepb.Identity) context.Context {
 	return context.WithValue(ctx, identityKey{}, who)

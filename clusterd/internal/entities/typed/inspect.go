@@ -110,7 +110,10 @@ func (t *Turn) inspect() *durablepb.Outcome {
 	if c.State == nil && len(stored) > 0 {
 		c.State = new(inspect.Encoded(stored, inspect.MaxStateBytes))
 	}
-	DescribeTimers(&c, t.Record.Timers)
+	if t.HasTimer(deletionMark) {
+		c.Notef("the entity has been deleted before; callers with an identity see only the events since then")
+	}
+	DescribeTimers(&c, t.listedTimers())
 	describeMaps(&c, t)
 	if t.Kind.Name == LimitKind {
 		describeHolders(&c, t)

@@ -133,7 +133,7 @@ func (t *Turn) repair() *durablepb.Outcome {
 	switch {
 	case err != nil:
 		return BadCall(err)
-	case len(t.Record.State)+len(t.Record.Timers)+len(t.Record.Maps) == 0:
+	case len(t.Record.State)+len(t.listedTimers())+len(t.Record.Maps) == 0:
 		return reject(NoEntityCode, "the entity has no stored state, timers or tasks")
 	case t.Kind.IsJob(t.ID) && t.timer(shardstate.TaskPrefix+r.Cancel) == nil:
 		return reject(ConflictCode, "only an unfinished run of a job can be cancelled; its schedule is part of the program")
@@ -179,7 +179,7 @@ func (t *Turn) deleteEntity() *durablepb.Outcome {
 		}
 	}
 	_, state := shardstate.SplitState(t.Record.State)
-	text := fmt.Appendf(nil, "the state (%d bytes) and %d timers are deleted", len(state), len(t.Record.Timers)-tasks)
+	text := fmt.Appendf(nil, "the state (%d bytes) and %d timers are deleted", len(state), len(t.listedTimers())-tasks)
 	for _, m := range applicationMaps(t) {
 		text = fmt.Appendf(text, "; so are the %d items of the map %s", m.Count, m.Name)
 	}

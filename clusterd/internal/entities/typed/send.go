@@ -13,6 +13,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
+// FatalCode marks the outcome of a turn that has not run, because it crashes its process.
+const FatalCode = "$fatal"
+
 // Send adds a send to the outbox. If it fails, the failure returns to the sender's method fallback,
 // or is parked if that is empty.
 func (t *Turn) Send(to *durablepb.Target, request []byte, fallback string) {
@@ -44,30 +47,31 @@ func (t *Turn) BackdateSends(d time.Duration) {
 }
 
 // Return replaces the effects of a send whose method has failed. The failure returns to the sender.
-// If the send was itself a failure or the outcome of a task, it is parked.
+// If the send was itself a failure or the outcome of a task, it is parked; but see [Dismissed].
+//
+// A send that has crashed its process returns to be parked, without a fallback. Only in the sender's shard
+// can a purge of the sender find it.
 func (t *Turn) Return(method string, failure *durablepb.Outcome) {
-	if t.In.Outcome != nil || t.In.Peer == nil {
-		t.ParkSend(method, failure)
+	t.Effects = Effects{UsesReserve: true}
+	sender := t.In.Peer
+	if t.In.Outcome != nil || sender == nil {
+		t.ForgetTask()
+		if failure.Code != Dismissed.Code {
+			t.park(t.self(""), t.self(method), t.In, failure)
+		}
 		return
 	}
-	t.Effects = Effects{UsesReserve: true}
-	t.post(t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Trace: t.In.Trace, Peer: t.self(method), Outcome: failure})
-}
-
-// ParkSend replaces the effects of a send, a failure or an outcome, and parks it.
-func (t *Turn) ParkSend(method string, failure *durablepb.Outcome) {
-	t.Effects = Effects{UsesReserve: true}
-	t.ForgetTask()
-	from := t.self("")
-	if sender := t.In.Peer; sender != nil && t.In.Outcome == nil {
-		from = &durablepb.Target{Kind: sender.Kind, Id: sender.Id}
+	back := &durablepb.Invocation{Request: t.In.Request, Trace: t.In.Trace, Peer: t.self(method), Outcome: failure}
+	if failure.Code == FatalCode {
+		back.Fallback, sender = sender.Method, &durablepb.Target{Kind: sender.Kind, Id: sender.Id, Method: unhandledMethod}
 	}
-	t.park(from, t.self(method), t.In, failure)
+	t.post(sender, back)
 }
 
-// parkOriginal handles a returning failure that has no fallback.
+// parkOriginal handles a returning failure that no fallback handles.
 func (t *Turn) parkOriginal() *durablepb.Outcome {
-	t.park(t.self(""), t.In.Peer, &durablepb.Invocation{Request: t.In.Request, Peer: t.self(unhandledMethod)}, t.In.Outcome)
+	original := &durablepb.Invocation{Request: t.In.Request, Peer: t.self(cmp.Or(t.In.Fallback, unhandledMethod))}
+	t.park(t.self(""), t.In.Peer, original, t.In.Outcome)
 	return OK(nil)
 }
 

@@ -30,14 +30,24 @@ func (t *Turn) StartTask(name, method string, request []byte) {
 
 // ConcludeTask removes a task, and makes its outcome the request of this turn.
 func (t *Turn) ConcludeTask(timer string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	t.In = t.outcomeOf(timer, task, outcome)
 	t.removeTimer(timer)
 	t.releasePermit(task)
-	t.In = outcomeOf(task, outcome)
 }
 
-func outcomeOf(task *durablepb.Invocation, outcome *durablepb.Outcome) *durablepb.Invocation {
-	return &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome}
+func (t *Turn) outcomeOf(timer string, task *durablepb.Invocation, outcome *durablepb.Outcome) *durablepb.Invocation {
+	return &durablepb.Invocation{Request: task.Request, Trace: task.Trace, TaskKey: task.TaskKey, Outcome: outcome, Cancelled: t.isCancelled(timer)}
 }
+
+// isCancelled consults the stored task, because a running one keeps the invocation with which it has started.
+func (t *Turn) isCancelled(timer string) bool {
+	task, _ := DecodeInvocation(t.timer(timer).GetData())
+	return task.Cancelled
+}
+
+// Dismissed is the outcome of a handler that only passes on the error of a cancelled task. The program has asked
+// for that error, so [Turn.Return] does not park it.
+var Dismissed = &durablepb.Outcome{Status: durablepb.Outcome_REJECTED, Code: "$cancelled", Text: "the task was cancelled"}
 
 func isTaskOutcome(in *durablepb.Invocation) bool { return in.Outcome != nil && in.Peer == nil }
 
@@ -45,7 +55,7 @@ func isTaskOutcome(in *durablepb.Invocation) bool { return in.Outcome != nil && 
 // It also releases the task's permit.
 func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
 	ended := proto.CloneOf(task)
-	ended.Outcome, t.UsesReserve = outcome, true
+	ended.Outcome, ended.Cancelled, t.UsesReserve = outcome, t.isCancelled(timer), true
 	t.putTimer(timer, method, time.Time{}, ended)
 	t.releasePermit(task)
 }
@@ -53,10 +63,11 @@ func (t *Turn) SaveOutcome(timer, method string, task *durablepb.Invocation, out
 // FinishTask sends a task's outcome to the entity. The task stays pending until [Turn.ForgetTask], or
 // a handler that has not seen the outcome yet might start it again.
 func (t *Turn) FinishTask(timer, method string, task *durablepb.Invocation, outcome *durablepb.Outcome) {
+	ended := t.outcomeOf(timer, task, outcome)
 	t.putTimer(timer, method, time.Unix(0, never), &durablepb.Invocation{TaskKey: task.TaskKey})
 	t.UsesReserve = true
 	t.releasePermit(task)
-	t.post(t.self(method), outcomeOf(task, outcome))
+	t.post(t.self(method), ended)
 }
 
 // IsFinished reports whether the due time of a task is the one that [Turn.FinishTask] sets.

@@ -116,6 +116,9 @@ func (t *Turn) Run(handler func(*Turn) *durablepb.Outcome) (outcome *durablepb.O
 	t.flushWrites()
 	if outcome.Status == durablepb.Outcome_OK && t.Err == nil {
 		updateIndexes(t)
+		if t.ErasesHistory {
+			t.removeTimer(deletionMark)
+		}
 		if t.Deleted() && t.Storage != nil {
 			t.concludeDeletion()
 		}
