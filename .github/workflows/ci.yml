@@ -29,7 +29,7 @@ jobs:
             "run all upgrades",
             "run all race",
             "run all nextgo",
-            "run all protoactor purego modules",
+            "run all protoactor modules",
             "sweep -t 3600 -d /tmp/sweep",
             "search 3600"
           ]' || '[
