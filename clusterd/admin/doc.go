@@ -14,10 +14,11 @@
 //
 // # Access
 //
-// Nothing is served unless the program calls [Serve] or [New]. Queries need no authentication: they
-// are open to anyone who can reach the listener, and to other nodes over the cluster's connections.
-// The exceptions are lists of IDs, the states and stacks of entities, parked sends and profiles, which
-// need the token.
+// Nothing is served unless the program calls [Serve] or [New]. Members, health, metrics, counts and the names
+// of kinds and methods are open to anyone who can reach the listener, and to other nodes over the cluster's
+// connections. IDs, stored data, handlers' errors, stacks, profiles and the names of topics and tables need
+// the token. On loopback without TLS, a [Server] refuses a Host header other than localhost, an IP address or
+// its own host, except for probes and metrics. That protects it from DNS rebinding.
 // Every command requires [Config.Token], and can be previewed with dry-run=true.
 //
 // # Relaying
