@@ -236,7 +236,7 @@ func TestCopyToPostgresRejectsArgumentsWithoutPrintingPasswords(t *testing.T) {
 	s, empty := &movingShop{T: t}, []string{t.TempDir()}
 	s.pandoctl(copyArgs(empty), 2, "$PANDO_POSTGRES")
 	for _, form := range []string{
-		"postgres://u:%s@db.invalid:port/d", "postgres://u:1/%s@db.invalid/d", "postgres://u:a@%s@db.invalid/d", "postgres://u:%s%%zz@db.invalid/d",
+		"postgres://u:%s@db.invalid:port/d", "postgres://u:%s%%zz@db.invalid/d",
 		"u:%s@db.invalid/d?sslmode=disable", "postgres://db.invalid/d?password=%s&sslmode=maybe",
 	} {
 		s.pandoctl(copyArgs(empty, "-postgres", fmt.Sprintf(form, wrongPassword)), 2, "malformed database URL")

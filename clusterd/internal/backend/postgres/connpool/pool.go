@@ -65,7 +65,7 @@ func (p *Pool) Acquire(ctx context.Context, class Class) (*Conn, error) {
 	for c.pooled == nil {
 		if err := cmp.Or(p.tryAcquire(ctx, c), ctx.Err()); err != nil && c.pooled == nil {
 			p.gate.leave(class)
-			return nil, fmt.Errorf("get a connection from the pool: %w", err)
+			return nil, fmt.Errorf("get a connection from the pool: %w", hideSettings(err))
 		}
 	}
 	c.Conn = c.pooled.Conn()

@@ -7,13 +7,14 @@ import (
 	"net/netip"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 func TestConnectErrorIsOneLine(t *testing.T) {
-	refused := errors.New("connection refused")
+	refused := syscall.ECONNREFUSED
 	cfg := must(pgxpool.ParseConfig("postgres://app@db.invalid:5432/shop?sslmode=prefer"))
 	cfg.ConnConfig.LookupFunc = func(context.Context, string) ([]string, error) { return []string{"::1", "127.0.0.1"}, nil }
 	cfg.ConnConfig.DialFunc = func(_ context.Context, network, address string) (net.Conn, error) {
@@ -26,7 +27,7 @@ func TestConnectErrorIsOneLine(t *testing.T) {
 	_, importErr := BeginImport(t.Context(), pool, Config{})
 	_, readErr := NewSink(pool, "").Offsets(t.Context(), "p", []int{0})
 	commitErr := NewSink(pool, "").CommitAll(t.Context(), "p", nil)
-	const want = "cannot connect to [::1]:5432 or 127.0.0.1:5432: connection refused"
+	want := "cannot connect to ::1 or 127.0.0.1: " + refused.Error()
 	for _, err := range []error{openErr, importErr, readErr, commitErr} {
 		if !errors.Is(err, refused) || !strings.HasSuffix(err.Error(), want) || strings.Contains(err.Error(), "\n") {
 			t.Errorf("got %q, want one line that ends with %q", err, want)

@@ -36,7 +36,6 @@ const (
 
 // advice is keyed by SQLSTATE.
 var advice = map[string]string{
-	"28P01": "wrong user name or password",
 	"42501": privilegeAdvice + " (if it may not create the schema, use pandoctl postgres-sql)",
 	"25006": connpool.ErrReadOnly.Error(),
 	"26000": poolerAdvice,
@@ -44,9 +43,11 @@ var advice = map[string]string{
 	"55P03": "another transaction holds a lock on Pando's tables",
 }
 
-// explain adds the likely cause to an error of the server, and shortens a failure to connect. err may be nil.
+// explain adds the likely cause to an error of the server. err may be nil.
 func explain(err error) error {
-	err = shortenConnectError(err)
+	if errors.As(err, new(*pgconn.ConnectError)) { // package connpool has explained it
+		return err
+	}
 	if IsRejection(err) {
 		e, _ := errors.AsType[*pgconn.PgError](err)
 		return rejection{e}

@@ -117,7 +117,7 @@ func (s *Sink) CommitAll(ctx context.Context, projection string, changes []typed
 	case errors.Is(err, connpool.ErrUnconfirmed): // Offsets finds out
 		return fmt.Errorf("%w: %w", typed.ErrConflict, err)
 	}
-	return shortenConnectError(err)
+	return err
 }
 
 func (s *Sink) transact(ctx context.Context, conn *connpool.Conn, projection string, changes []typed.OffsetChange) error {

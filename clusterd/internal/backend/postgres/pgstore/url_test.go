@@ -1,10 +1,15 @@
 package pgstore
 
 import (
+	"context"
+	"net"
 	"strings"
 	"testing"
 
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
+
+	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 )
 
 // poolError never connects or resolves a name, because the pool is not used.
@@ -17,7 +22,10 @@ func poolError(t *testing.T, url string) error {
 	return err
 }
 
-func TestMalformedURLIsRefusedWithoutItsPassword(t *testing.T) {
+// TestSystemMistypedURLsHideThePassword connects to a real server, whichever host a URL seems to name.
+func TestSystemMistypedURLsHideThePassword(t *testing.T) {
+	server := must(pgxpool.ParseConfig(postgrestest.Database(t))).ConnConfig
+	t.Setenv("PGHOST", t.TempDir())
 	const valid = "postgres://app:hunter2@db/shop?sslmode=disable"
 	for _, url := range []string{
 		`"` + valid + `"`, "'" + valid + "'", " " + valid, "jdbc:" + valid, "DATABASE_URL=" + valid, "psql " + valid,
@@ -29,8 +37,27 @@ func TestMalformedURLIsRefusedWithoutItsPassword(t *testing.T) {
 		"postgres://db/shop&password=hunter2", "postgres://db/shop?user=app?password=hunter2",
 		"postgres://db/shop?sslmode=verify-ca&sslrootcert=ca?password=hunter2", "postgres://db/shop?sslmode=hunter2",
 		"host=db user= password=hunter2", "host=db,password=hunter2", "Host=db;Password=hunter2", `"password=hunter2 host=db"`,
+		"postgres://app;hunter2@db/shop", "postgres://apphunter2@db/shop", "postgres://hunter2:app@db/shop", "postgres://db/hunter2",
+		"postgres://db/shop?pass=hunter2", "postgres://db/shop?hunter2=", "host=/run/hunter2",
 	} {
-		if err := poolError(t, url); err == nil || strings.Contains(err.Error(), "hunter2") {
+		cfg, err := ParseURL(url)
+		if err == nil {
+			cfg.ConnConfig.LookupFunc = func(_ context.Context, host string) ([]string, error) {
+				if host != "db" {
+					return nil, &net.DNSError{Name: host, Err: "no such host"}
+				}
+				return []string{"127.0.0.1"}, nil
+			}
+			cfg.ConnConfig.DialFunc = func(ctx context.Context, _, _ string) (net.Conn, error) {
+				network, address := pgconn.NetworkAddress(server.Host, server.Port)
+				return server.DialFunc(ctx, network, address)
+			}
+			pool := must(pgxpool.NewWithConfig(t.Context(), cfg))
+			_, err = Open(t.Context(), pool, Config{Cluster: "shop"})
+			pool.Close()
+		}
+		t.Logf("%s: %v", url, err)
+		if err == nil || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: got %v, want an error without the password", url, err)
 		}
 	}
@@ -60,7 +87,7 @@ func TestURLErrorNamesTheParameter(t *testing.T) {
 
 func TestOwnPoolWithMalformedURLIsRefused(t *testing.T) {
 	t.Setenv("PGHOST", t.TempDir())
-	pool, err := pgxpool.New(t.Context(), "postgres://app:a@hunter2@db/shop")
+	pool, err := pgxpool.New(t.Context(), "jdbc:postgres://app:hunter2@db/shop?sslmode=disable")
 	if err != nil {
 		t.Fatal(err)
 	}
