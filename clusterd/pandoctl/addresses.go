@@ -14,7 +14,8 @@ import (
 	"sync"
 )
 
-// parseAddresses converts the value of -admin to one or more base URLs.
+// parseAddresses converts the value of -admin to one or more base URLs. Its error does not quote the value, which
+// may have a misplaced password.
 func parseAddresses(list string) ([]string, error) {
 	addresses := strings.Split(cmp.Or(list, "127.0.0.1:7080"), ",")
 	if u, err := url.Parse(list); err == nil && strings.Count(list, "://") == 1 && u.Host != "" && u.User != nil && !strings.Contains(u.Host, ",") {
@@ -23,7 +24,7 @@ func parseAddresses(list string) ([]string, error) {
 	for i, address := range addresses {
 		base, ok := baseURL(strings.TrimSpace(address))
 		if !ok {
-			return nil, usagef("-admin %s: want an address such as 127.0.0.1:7080, or a URL; separate several with commas", list)
+			return nil, usagef("-admin or $PANDO_ADMIN, entry %d: want an address such as 127.0.0.1:7080, or a URL with any password percent-encoded; separate several with commas", i+1)
 		}
 		addresses[i] = base
 	}
@@ -45,13 +46,16 @@ func baseURL(address string) (base string, ok bool) {
 		address = "http://" + address
 	}
 	u, err := url.Parse(address)
-	return strings.TrimSuffix(address, "/"), err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+	if err != nil || strings.Contains(u.EscapedPath()+u.RawQuery+u.EscapedFragment(), "@") { // a part of a password would be the host
+		return "", false
+	}
+	return strings.TrimSuffix(address, "/"), u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }
 
-var urlPassword = regexp.MustCompile(`((?:http|postgres)\w*://[^\s:/]*:)\S*@`)
+var urlCredentials = regexp.MustCompile(`((?:http|postgres)\w*://)\S*@`)
 
-// hidePasswords masks the passwords of the URLs in a message.
-func hidePasswords(text string) string { return urlPassword.ReplaceAllString(text, "${1}***@") }
+// hidePasswords masks the credentials of the URLs in a message, with the user name, which may be a token.
+func hidePasswords(text string) string { return urlCredentials.ReplaceAllString(text, "${1}***@") }
 
 // ping checks that a node responds at all. A probe takes less than a second, while other requests
 // may have to wait for the cluster. All later requests go to the same node, so a command is never

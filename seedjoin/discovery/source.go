@@ -63,8 +63,11 @@ func normalize(list []string) (normalized []string, dropped int, err error) {
 }
 
 func checkAddress(address string) error {
+	if strings.ContainsAny(address, "@=") { // not quoted, because it may have a password
+		return fmt.Errorf("%w: an entry has credentials or parameters: want host:port", ErrBadList)
+	}
 	host, port, err := net.SplitHostPort(address)
-	if err != nil || strings.ContainsAny(host, " \t\r\n/#@") || !utf8.ValidString(host) {
+	if err != nil || strings.ContainsAny(host, " \t\r\n/#") || !utf8.ValidString(host) {
 		return fmt.Errorf("%w: %.100q: want host:port", ErrBadList, address)
 	}
 	if p, err := strconv.ParseUint(port, 10, 16); err != nil || p == 0 || host == "" || len(address) > 512 {

@@ -28,7 +28,7 @@ const maxBody = 1 << 20
 
 // Source is a [discovery.Source] that fetches addresses from a URL.
 type Source struct {
-	URL    string       // required
+	URL    string       // required; errors show only its host and port
 	Header http.Header  // optional request headers, such as Authorization
 	Client *http.Client // if nil, http.DefaultClient is used
 }
@@ -38,19 +38,19 @@ var _ discovery.Source = Source{}
 // Discover fetches the list from the server.
 func (s Source) Discover(ctx context.Context) ([]string, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, s.URL, nil)
-	if bad, ok := errors.AsType[*url.Error](err); ok {
-		err = bad.Err // without the URL, which may hold a password
+	if err != nil || r.URL.Host == "" {
+		return nil, fmt.Errorf("%w: URL: want http://HOST/PATH or https://HOST/PATH, with any password percent-encoded", discovery.ErrConfig)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("%w: URL: %w", discovery.ErrConfig, err)
-	}
-	shown := r.URL.Redacted()
+	shown := r.URL.Host // the other parts may have credentials
 	if s.Header != nil {
 		r.Header = s.Header.Clone()
 	}
 	resp, err := cmp.Or(s.Client, http.DefaultClient).Do(r)
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		err = failed.Err // without the URL
+	}
 	if err != nil {
-		return nil, fmt.Errorf("discovery: %w", err)
+		return nil, fmt.Errorf("discovery: GET %s: %w", shown, err)
 	}
 	defer resp.Body.Close()
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxBody+1))

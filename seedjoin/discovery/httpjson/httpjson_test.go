@@ -71,10 +71,16 @@ func TestErrorsHideThePassword(t *testing.T) {
 		}
 	}))
 	defer server.Close()
-	for _, path := range []string{"/missing", "/empty", "/%zz"} {
+	for _, path := range []string{"/missing", "/empty", "/%zz", "/missing?token=sesame", "/sesame"} {
 		_, err := Source{URL: strings.Replace(server.URL, "//", "//ops:sesame@", 1) + path}.Discover(t.Context())
 		if err == nil || strings.Contains(err.Error(), "sesame") {
 			t.Errorf("%s: got %v, want an error without the password", path, err)
+		}
+	}
+	server.Close()
+	for _, url := range []string{server.URL + "?token=sesame", "http://ops:sesame/x@127.0.0.1", "ops:sesame@127.0.0.1"} {
+		if _, err := (Source{URL: url}).Discover(t.Context()); err == nil || strings.Contains(err.Error(), "sesame") {
+			t.Errorf("%s: got %v, want an error without the password", url, err)
 		}
 	}
 }

@@ -44,8 +44,8 @@ func (p Pod) Server() (*url.URL, error) {
 		api = "https://" + net.JoinHostPort(host, port)
 	}
 	u, err := url.Parse(api)
-	if err != nil || u.Scheme != "https" || u.Host == "" {
-		return nil, fmt.Errorf("API %q: want an https URL", api)
+	if err != nil || u.Scheme != "https" || u.Host == "" || strings.ContainsAny(api, "@?") { // errors of requests quote the URL
+		return nil, errors.New("API: want an https URL without credentials or a query")
 	}
 	return u, nil
 }
