@@ -236,7 +236,7 @@ func TestSchemaChangeNeedsAMajority(t *testing.T) {
 		v, cutOff := k.connect(1), k.connect(3)
 		expectAnswers(v, strings.Replace(keyspace, "1}", "3}", 1), "created", old, "created")
 		k.Split([]int{1, 2}, []int{3})
-		expectAnswers(v, fresh, "created", "TRUNCATE shop.t", "void", "INSERT INTO shop.t (p) VALUES (1)", "void")
+		expectAnswers(v, fresh, "created", "INSERT INTO shop.t (p) VALUES (1)", "void")
 		for _, change := range []string{fresh, "TRUNCATE shop.old", "DROP TABLE shop.old", "DROP KEYSPACE shop", strings.Replace(keyspace, "shop", "other", 1)} {
 			if got := cutOff.cql(change); !strings.HasPrefix(got, "error 1000") {
 				t.Errorf("%s: got %s, want Unavailable", change, got)

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
@@ -89,7 +90,7 @@ func dropKeyspace(q *syntax.DropKeyspace) ddl {
 		var drops errgroup.Group
 		drops.SetLimit(4) // each is a write to every range
 		for _, t := range ended {
-			drops.Go(func() error { return s.dropRows(ctx, t) })
+			drops.Go(func() error { return s.dropRows(ctx, t, ring.Quorum) })
 		}
 		return native.SchemaChange{Change: "DROPPED", Keyspace: q.Name}, drops.Wait()
 	}
@@ -227,6 +228,9 @@ func truncate(q *syntax.Truncate, inUse string) ddl {
 		}
 		t, err := s.schema.table(q.Table, inUse)
 		if err != nil {
+			return nil, err
+		}
+		if err := s.checkAllNodes(); err != nil {
 			return nil, err
 		}
 		return native.Void{}, s.nextGeneration(ctx, t, true)

@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/examples/cql/cqlpb"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
@@ -16,6 +17,9 @@ import (
 // TRUNCATE and DROP end a generation of a table in three steps: mark it for purging, change the
 // schema, and drop its table in the ring. The replicas then refuse requests from nodes that have
 // missed the change. If a node stops after the second step, the leader does the third.
+//
+// The third step needs all replicas for TRUNCATE. One that has missed it would acknowledge a later
+// write at ONE, and then discard it with the old generation.
 
 // nextGeneration ends a table's generation and removes its rows.
 func (s *server) nextGeneration(ctx context.Context, t *table, goesOn bool) error {
@@ -24,16 +28,31 @@ func (s *server) nextGeneration(ctx context.Context, t *table, goesOn bool) erro
 	if !ok {
 		return native.Invalidf("%s keyspace is not user-modifiable.", t.keyspace)
 	}
-	next := &cqlpb.Table{Dropped: true}
+	next, level := &cqlpb.Table{Dropped: true}, ring.Quorum
 	if goesOn {
-		next = proto.CloneOf(old)
+		next, level = proto.CloneOf(old), ring.All
 	}
 	next.Generation = old.Generation + 1
 	s.markForPurge(t)
 	if err := storeDefinition(ctx, s.schema, tables.At(s.node), name, next); err != nil {
 		return err
 	}
-	return s.dropRows(ctx, t)
+	return s.dropRows(ctx, t, level)
+}
+
+// checkAllNodes refuses a TRUNCATE that is bound to fail, before it changes anything.
+func (s *server) checkAllNodes() error {
+	status, _ := ring.StatusOf(s.node) // every node has the ring
+	members, reachable := s.node.View().Members, 0
+	for _, m := range members {
+		if m.Reachable {
+			reachable++
+		}
+	}
+	if need := len(members) + status.NodesMissing; reachable < need {
+		return &native.Error{Code: native.CodeUnavailable, Text: "TRUNCATE needs all nodes", Level: native.All, Need: need, Got: reachable}
+	}
+	return nil
 }
 
 // markForPurge marks the rows of a table for removal.
@@ -44,8 +63,8 @@ func (s *server) markForPurge(t *table) {
 }
 
 // dropRows has the replicas refuse and remove a generation that has ended.
-func (s *server) dropRows(ctx context.Context, t *table) error {
-	if err := s.store.drop(ctx, t); err != nil {
+func (s *server) dropRows(ctx context.Context, t *table, l ring.Level) error {
+	if err := s.store.drop(ctx, t, l); err != nil {
 		return err
 	}
 	_ = droppedTables.At(s.node).Delete(t.id) // after an error, sweep drops it again
@@ -103,7 +122,7 @@ func (s *server) sweep(ctx context.Context) {
 			if slices.ContainsFunc(s.schema.tables(), func(t *table) bool { return t.id == id }) {
 				continue // the DROP failed, or its node crashed
 			}
-			if err := s.store.drop(ctx, &table{id: id}); err != nil {
+			if err := s.store.drop(ctx, &table{id: id}, ring.Quorum); err != nil {
 				s.log.Debug("rows of a dropped table are yet to be removed", "table", id, "error", err)
 				continue
 			}

@@ -1,24 +1,27 @@
 package main
 
 import (
+	"fmt"
+	"strings"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
-// TestMissedTruncateOrDrop sends a write and a read at QUORUM to a node that has missed the change.
+// TestMissedDrop sends a write and a read at QUORUM to a node that has missed the change.
 // They reach the other replicas when the network heals.
-func TestMissedTruncateOrDrop(t *testing.T) {
+func TestMissedDrop(t *testing.T) {
 	const gone, other = "error 2200: unconfigured table t", "error 2200: table shop.t was dropped and created again with another definition"
 	const noKeyspace = "error 2200: Keyspace 'shop' does not exist"
 	for name, c := range map[string]struct {
 		changes           []string
 		write, read, rows string
 	}{
-		"truncate":      {[]string{"TRUNCATE shop.t", "void"}, "void", "", "2"},
+		"recreate":      {[]string{"DROP TABLE shop.t", "dropped", "CREATE TABLE shop.t " + oneValue, "created"}, "void", "", "2"},
 		"drop":          {[]string{"DROP TABLE shop.t", "dropped"}, gone, gone, gone},
 		"drop keyspace": {[]string{"DROP KEYSPACE shop", "dropped"}, noKeyspace, noKeyspace, noKeyspace},
 		"replace":       {[]string{"DROP TABLE shop.t", "dropped", "CREATE TABLE shop.t " + twoValues, "created"}, other, other, ""},
@@ -37,6 +40,32 @@ func TestMissedTruncateOrDrop(t *testing.T) {
 				k.HealAll()
 				requests.Wait()
 				expectAnswers(v, "SELECT p FROM shop.t", c.rows)
+			})
+		})
+	}
+}
+
+// TestTruncateSparesLaterWeakWrites: a node that is partitioned off acknowledges a write at ONE, before
+// and after the others have removed it.
+func TestTruncateSparesLaterWeakWrites(t *testing.T) {
+	for _, after := range []time.Duration{0, 30 * time.Second} {
+		t.Run(fmt.Sprint(after), func(t *testing.T) {
+			runConfigured(t, 3, func(int, *clusterd.Config) {}, func(k *kit) {
+				v, cutOff := k.createTable(oneValue), k.connect(3)
+				time.Sleep(10 * time.Second) // until all nodes have the table
+				k.Split([]int{1, 2}, []int{3})
+				time.Sleep(after)
+				truncated := v.cql("TRUNCATE shop.t")
+				if got := cutOff.query(native.One, "INSERT INTO shop.t (p, c) VALUES (2, 2)"); got != "void" {
+					k.T.Fatalf("the write at ONE: got %s", got)
+				}
+				k.HealAll()
+				time.Sleep(time.Minute)
+				// A TRUNCATE that has failed with a timeout may take effect later.
+				if rows := v.cql("SELECT p FROM shop.t"); rows != "2" && !strings.HasPrefix(truncated, "error 1003") {
+					k.T.Errorf("TRUNCATE returned %q, and the later write is lost", truncated)
+				}
+				expectAnswers(v, "TRUNCATE shop.t", "void", "SELECT p FROM shop.t", "")
 			})
 		})
 	}

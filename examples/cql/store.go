@@ -70,7 +70,7 @@ type tokenRange struct {
 // store keeps the rows. Its errors go to clients unchanged.
 type store interface {
 	write(ctx context.Context, m mutation, level native.Level) error
-	drop(ctx context.Context, t *table) error
+	drop(ctx context.Context, t *table, l ring.Level) error
 	get(ctx context.Context, t *table, at primaryKey, level native.Level) (*wide.Row, error) // nil if there is none
 	rows(ctx context.Context, t *table, in rowRange, limit int, level native.Level) (rows []storedRow, more bool, err error)
 	page(ctx context.Context, t *table, in tokenRange, limit int, level native.Level) (rows []storedRow, next string, err error)
@@ -127,8 +127,8 @@ func (r ringStore) write(ctx context.Context, m mutation, l native.Level) error 
 	})
 }
 
-func (r ringStore) drop(ctx context.Context, t *table) error {
-	if err := r.table(t).Drop(ctx); err != nil {
+func (r ringStore) drop(ctx context.Context, t *table, l ring.Level) error {
+	if err := r.table(t).Drop(ctx, l); err != nil {
 		return &native.Error{Code: native.CodeTruncate, Text: "the schema has changed, but too few replicas have confirmed that: " + err.Error()}
 	}
 	return nil
