@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -55,7 +56,7 @@ func parseEnvironment(pairs []string) environment {
 	return env
 }
 
-// checkNames reports the variables that are unknown or exclude each other, and malformed switches.
+// checkNames reports the variables that are unknown or exclude each other, and malformed switches and credentials.
 func (env environment) checkNames() error {
 	var faults []error
 	for _, name := range slices.Sorted(maps.Keys(env)) {
@@ -67,6 +68,8 @@ func (env environment) checkNames() error {
 			faults = append(faults, fmt.Errorf("%s and %s are both set; unset one", name, name+fileSuffix))
 		case name == envDevelopment || name == envAdminPlaintext:
 			faults = append(faults, env.checkSwitch(name))
+		case name == envSecret || name == envToken || strings.HasSuffix(name, fileSuffix):
+			faults = append(faults, settingError(name, checkPunctuation(name, env[name])))
 		}
 	}
 	return errors.Join(faults...)
@@ -77,6 +80,25 @@ func (env environment) checkSwitch(name string) error {
 		return nil
 	}
 	return fmt.Errorf("%s: want 1 or 0, without quotes", name)
+}
+
+var (
+	quoted        = regexp.MustCompile(`(?s)^["'].*["'],?$`)
+	spaceInSecret = regexp.MustCompile(`[^\s,][ \t]+[^\s,]`)
+)
+
+// checkPunctuation refuses characters that would become part of a value, although they were meant for the
+// syntax of a shell or a file. Removing them silently would change a secret that a running cluster uses.
+func checkPunctuation(name, value string) error {
+	switch {
+	case quoted.MatchString(value):
+		return errors.New("has quotes that no shell has interpreted; remove them")
+	case name == envSecret && spaceInSecret.MatchString(value):
+		return errors.New("a secret cannot contain spaces; separate several with commas, and " + useOpenSSL)
+	case name != envSecret && strings.HasSuffix(value, ","):
+		return errors.New("ends with a comma; remove it")
+	}
+	return nil
 }
 
 // isServiceLink reports whether Kubernetes has set a variable, as it does for a Service named pando-db.

@@ -32,6 +32,33 @@ func TestOddDirectoryIsNotCreated(t *testing.T) {
 	}
 }
 
+func TestStrayPunctuationIsRefused(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for name, value := range map[string]string{
+		envName: "shop", envHTTP: "127.0.0.1:8080", envAdmin: "127.0.0.1:7080", envProbes: ":7081", envAddress: "a:1", envSeeds: "a:1,b:1",
+		envDir: "data", envExisting: "1", envAdminPlaintext: "1", envDevelopment: "0", envSecret: oldSecret + ", " + newSecret, envToken: token,
+		envSecret + fileSuffix: writeFile(t, oldSecret), envToken + fileSuffix: writeFile(t, token),
+	} {
+		isList := name == envSeeds || name == envSecret
+		for written, accepted := range map[string]bool{value: true, value + ",": isList, `"` + value + `"`: false, "'" + value + "',": false} {
+			env := parseEnvironment(strings.Fields(onMachines))
+			delete(env, strings.TrimSuffix(name, fileSuffix))
+			env[name] = written
+			if _, err := shop.forNode(env); (err == nil) != accepted || err != nil && !strings.Contains(err.Error(), name) {
+				t.Errorf("%s=%s: got %v", name, written, err)
+			}
+		}
+	}
+}
+
+func TestSecretWithSpacesNamesTheCause(t *testing.T) {
+	env := parseEnvironment(append(strings.Fields(onMachines), envSecret+"=correct horse battery staple"))
+	_, err := shop.forNode(env)
+	wantError(t, err, envSecret, "spaces")
+	_, err = shop.forClient(env)
+	wantError(t, err, envSecret, "spaces")
+}
+
 func TestLogNamesTheDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	path, err := filepath.Abs(developmentDir)
@@ -48,7 +75,7 @@ func TestLogNamesTheDirectory(t *testing.T) {
 
 func TestGuessableCredentialsAreReported(t *testing.T) {
 	for value, want := range map[string]bool{
-		writeFile(t, oldSecret): true, "${SHOP_CLUSTER_SECRET}": true, `"$(SHOP_CLUSTER_SECRET)"`: true, "$SHOP_CLUSTER_SECRET": true,
+		writeFile(t, oldSecret): true, "${SHOP_CLUSTER_SECRET}": true, "$(SHOP_CLUSTER_SECRET)": true, "$SHOP_CLUSTER_SECRET": true,
 		newSecret: false, "/k3Jd8+Qm2/x9LpA7vTz0w==": false, "$Xk9Tr7Lm2Qv5Zp1aB": false,
 	} {
 		for name, setting := range map[string]string{envSecret: value, envToken: value, envSecret + fileSuffix: writeFile(t, value)} {

@@ -155,6 +155,8 @@ func (c *client) responseError(resp *http.Response, path string) error {
 		return &refusedError{refused.Error, resp.StatusCode}
 	case c.token == "":
 		return errors.New("this command requires the node's token: set $PANDO_TOKEN or use -token-file")
+	case strings.Trim(c.token, `"',`) != c.token:
+		return errors.New("the target node rejected the token from $PANDO_TOKEN or -token-file, which begins or ends with a quote or a comma")
 	}
 	return errors.New("the target node rejected the token from $PANDO_TOKEN or -token-file")
 }
