@@ -4,8 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 	"google.golang.org/protobuf/proto"
@@ -17,13 +20,20 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// maxPageLength is the default and the highest value of the argument "limit".
-const maxPageLength = 1000
+const (
+	// maxPageLength is the default and the highest value of the argument "limit".
+	maxPageLength = 1000
+	// maxDumpsBytes bounds the records in a page of IDs, so that the page can be relayed.
+	maxDumpsBytes = 512 << 10
+	// dumpReads is the number of entities that such a page reads at a time.
+	dumpReads = 16
+)
 
 func (h *Handler) routeData() {
 	h.routeQuery("/list", "kind=NAME: a page of a typed kind's stored IDs; prefix=TEXT selects some; states=true adds the beginning of each state; "+
+		"records=true adds the first page of /dump for each ID, or null if it is too large; "+
 		"running=true lists the running entities of an in-memory kind instead; after=NEXT, limit=N; requires the token",
-		h.list, "kind", "prefix", "states", "running", "after", "limit", "scope")
+		h.list, "kind", "prefix", "states", "records", "running", "after", "limit", "scope")
 	h.routeQuery("/dump", "kind=NAME, id=ID: a page of what a typed entity stores; map=NAME or history=true selects one part, and allows reverse=true; after=NEXT, limit=N; requires the token",
 		h.dump, "kind", "id", "map", "history", "reverse", "after", "limit")
 	h.routeCommand("/purge", "kind=NAME, id=ID: removes everything that a typed entity stores; ids=JSON instead of id names several", h.purge, "kind", "id", "ids")
@@ -45,7 +55,8 @@ func (h *Handler) listStored(r *http.Request) (any, error) {
 	kind, kindErr := h.typedKind(r)
 	limit, limitErr := pageLimit(r)
 	states, statesErr := boolArgument(r, "states")
-	if err := cmp.Or(h.requireToken(r), kindErr, limitErr, statesErr); err != nil {
+	records, recordsErr := boolArgument(r, "records")
+	if err := cmp.Or(h.requireToken(r), kindErr, limitErr, statesErr, recordsErr); err != nil {
 		return nil, err
 	}
 	if entities.IsBookkeeping(kind) {
@@ -57,10 +68,45 @@ func (h *Handler) listStored(r *http.Request) (any, error) {
 	if err == nil && len(page.IDs) == 0 && !r.Form.Has("after") {
 		err = h.checkKindExists(ctx, kind)
 	}
+	if err == nil && records {
+		err = h.addDumps(ctx, kind, &page)
+	}
 	if err == nil && states {
 		page.States = h.previews(ctx, kind, page.IDs)
 	}
 	return page, err
+}
+
+// addDumps reads the records of a page's entities. It ends the page early once that is large or has taken long.
+func (h *Handler) addDumps(ctx context.Context, kind string, page *inspect.IDs) error {
+	began, size := time.Now(), 0
+	for ids := range slices.Chunk(page.IDs, dumpReads) {
+		if done := len(page.Dumps); size > maxDumpsBytes || time.Since(began) > inspectTimeout {
+			page.IDs, page.Next = page.IDs[:done], page.IDs[done-1]
+			break
+		}
+		var reads errgroup.Group
+		dumps := make([]inspect.Dump, len(ids))
+		for i, id := range ids {
+			reads.Go(func() (err error) {
+				request := &durablepb.DumpRequest{After: new(durablepb.DumpPosition), Limit: maxPageLength}
+				dumps[i], err = h.readDump(ctx, shardstate.Key{Kind: kind, ID: id}, request)
+				return err
+			})
+		}
+		if err := reads.Wait(); err != nil {
+			return err
+		}
+		for _, dump := range dumps {
+			text, _ := json.Marshal(dump) // respond reports an error
+			if size += len(text); size > maxDumpsBytes {
+				page.Dumps = append(page.Dumps, nil)
+			} else {
+				page.Dumps = append(page.Dumps, &dump)
+			}
+		}
+	}
+	return nil
 }
 
 // previews reads only a few states at a time, because each arrives whole.
@@ -132,9 +178,13 @@ func (h *Handler) dump(r *http.Request) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 	defer cancel()
+	return h.readDump(ctx, key, request)
+}
+
+func (h *Handler) readDump(ctx context.Context, key shardstate.Key, request *durablepb.DumpRequest) (inspect.Dump, error) {
 	stored, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, request)
 	if failure != nil {
-		return nil, h.repairError(ctx, key, failure)
+		return inspect.Dump{}, h.repairError(ctx, key, failure)
 	}
 	kind, page := entities.Of(h.node.System()).Declaration(key.Kind), inspect.Dump{Records: []inspect.Record{}}
 	for i, record := range stored.Records {

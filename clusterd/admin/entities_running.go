@@ -44,8 +44,8 @@ func describeInMemoryKinds(n *clusterd.Node) string {
 // checkRunningArguments refuses text that no ID can contain. Invalid UTF-8 would not even reach the other
 // members unchanged.
 func checkRunningArguments(r *http.Request) error {
-	if r.Form.Has("states") {
-		return refuse(http.StatusBadRequest, "states=true is only for typed kinds")
+	if r.Form.Has("states") || r.Form.Has("records") {
+		return refuse(http.StatusBadRequest, "states=true and records=true are only for typed kinds")
 	}
 	for _, name := range []string{"prefix", "after"} {
 		if text := r.FormValue(name); text != "" && !router.ValidID(text) {

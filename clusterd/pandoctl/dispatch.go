@@ -103,7 +103,11 @@ func (p *program) invoke(ctx context.Context, c command, parsed *cli.Command, li
 	if c.oneNode && len(node.candidates) > 1 {
 		return usagef("the effect of %s depends on the node that receives it: specify a single -admin address", c.name)
 	}
-	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, in: p.in, out: p.out, errs: p.errs, env: p.env})
+	out := p.out
+	if o.output == "json" {
+		out = jsonWriter{out}
+	}
+	return c.run(ctx, &call{client: node, options: o, flags: parsed, args: args, in: p.in, out: out, errs: p.errs, env: p.env})
 }
 
 // literalMark hides an argument from the flag parser. No real argument contains a NUL byte.

@@ -6,15 +6,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
-
-// dumpConcurrency leaves most of a node's admin requests to others.
-const dumpConcurrency = 8
 
 // dumpLine is a line in the output of pandoctl dump.
 type dumpLine struct {
@@ -39,39 +33,31 @@ func dumpEntities(ctx context.Context, c *call) error {
 	}
 	d := dumper{c, s.kind, c.newCounter("lines written")}
 	if s.id == "" {
-		return c.eachPage(ctx, s, func(ids []string) error { return d.writeAll(ctx, ids) })
+		return c.eachPage(ctx, s, url.Values{"records": {"true"}}, func(page inspect.IDs) error {
+			if len(page.Dumps) != len(page.IDs) {
+				return c.notAdminError("/list")
+			}
+			for i, id := range page.IDs {
+				if err := d.write(ctx, id, page.Dumps[i]); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
 	}
-	if err := d.writeAll(ctx, []string{s.id}); err != nil || d.written.count > 0 {
+	if err := d.write(ctx, s.id, nil); err != nil || d.written.count > 0 {
 		return err
 	}
 	return fmt.Errorf("the kind %q has no stored entity %q", s.kind, s.id)
 }
 
-// writeAll writes entities in order. It reads their first pages concurrently, because most have only one.
-func (d dumper) writeAll(ctx context.Context, ids []string) error {
-	for batch := range slices.Chunk(ids, dumpConcurrency) {
-		var reads errgroup.Group
-		first := make([]inspect.Dump, len(batch))
-		for i, id := range batch {
-			reads.Go(func() (err error) {
-				first[i], err = d.read(ctx, id, "")
-				return err
-			})
-		}
-		if err := reads.Wait(); err != nil {
+// write writes all records of an entity. page is its first page, or nil if that has yet to be read.
+func (d dumper) write(ctx context.Context, id string, page *inspect.Dump) (err error) {
+	if page == nil {
+		if page, err = d.read(ctx, id, ""); err != nil {
 			return err
 		}
-		for i, id := range batch {
-			if err := d.write(ctx, id, first[i]); err != nil {
-				return err
-			}
-		}
 	}
-	return nil
-}
-
-// write writes a page of an entity, and all that follow it.
-func (d dumper) write(ctx context.Context, id string, page inspect.Dump) error {
 	for {
 		var lines []dumpLine
 		for _, r := range page.Records {
@@ -88,12 +74,14 @@ func (d dumper) write(ctx context.Context, id string, page inspect.Dump) error {
 	}
 }
 
-func (d dumper) read(ctx context.Context, id, after string) (page inspect.Dump, err error) {
+func (d dumper) read(ctx context.Context, id, after string) (*inspect.Dump, error) {
 	values := url.Values{"kind": {d.kind}, "id": {id}}
 	if after != "" {
 		values.Set("after", after)
 	}
-	if _, err = d.fetchJSON(ctx, http.MethodGet, "/dump", values, &page); err == nil && page.Records == nil {
+	page := new(inspect.Dump)
+	_, err := d.fetchJSON(ctx, http.MethodGet, "/dump", values, page)
+	if err == nil && page.Records == nil {
 		err = d.notAdminError("/dump")
 	}
 	return page, err

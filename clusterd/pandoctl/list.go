@@ -68,9 +68,9 @@ func (c *call) selection() (selection, error) {
 	return s, nil
 }
 
-// eachPage passes the IDs with the selection's prefix to visit, page by page.
-func (c *call) eachPage(ctx context.Context, s selection, visit func(ids []string) error) error {
-	values := url.Values{"kind": {s.kind}}
+// eachPage passes the IDs with the selection's prefix to visit, page by page. It adds to the arguments in values.
+func (c *call) eachPage(ctx context.Context, s selection, values url.Values, visit func(inspect.IDs) error) error {
+	values.Set("kind", s.kind)
 	if s.prefix != "" {
 		values.Set("prefix", s.prefix)
 	}
@@ -82,7 +82,7 @@ func (c *call) eachPage(ctx context.Context, s selection, visit func(ids []strin
 		if page.IDs == nil {
 			return c.notAdminError("/list")
 		}
-		if err := visit(page.IDs); err != nil || page.Next == "" {
+		if err := visit(page); err != nil || page.Next == "" {
 			return err
 		}
 		values.Set("after", page.Next)
@@ -149,13 +149,13 @@ func (c *call) printRunning(entities []inspect.RunningEntity) error {
 }
 
 func (c *call) listStored(ctx context.Context, s selection, listed *counter) error {
-	return c.eachPage(ctx, s, func(ids []string) error {
-		defer listed.add(len(ids))
+	return c.eachPage(ctx, s, url.Values{}, func(page inspect.IDs) error {
+		defer listed.add(len(page.IDs))
 		if c.output == "json" {
-			return writeJSONLines(c.out, ids)
+			return writeJSONLines(c.out, page.IDs)
 		}
 		var text strings.Builder
-		for _, id := range ids {
+		for _, id := range page.IDs {
 			text.WriteString(sanitize(id) + "\n")
 		}
 		_, err := io.WriteString(c.out, text.String())

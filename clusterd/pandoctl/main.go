@@ -25,7 +25,6 @@ func main() {
 	ctx, release := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer release()
 	p := &program{in: os.Stdin, out: os.Stdout, errs: os.Stderr, env: os.Getenv, transport: http.DefaultTransport.(*http.Transport).Clone()}
-	p.transport.MaxIdleConnsPerHost = dumpConcurrency // or a large dump would run out of ports
 	os.Exit(p.run(ctx, os.Args[1:]))
 }
 

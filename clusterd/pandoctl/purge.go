@@ -54,11 +54,11 @@ func (s selection) describe(count int) string {
 // survey counts the selected entities, and returns the first ID if there is one.
 func (c *call) survey(ctx context.Context, s selection) (count int, first []string, err error) {
 	found := c.newCounter("entities found")
-	err = c.eachPage(ctx, s, func(ids []string) error {
+	err = c.eachPage(ctx, s, url.Values{}, func(page inspect.IDs) error {
 		if found.count == 0 {
-			first = ids[:min(len(ids), 1)]
+			first = page.IDs[:min(len(page.IDs), 1)]
 		}
-		found.add(len(ids))
+		found.add(len(page.IDs))
 		return nil
 	})
 	return found.count, first, err
@@ -72,8 +72,8 @@ func (c *call) purgeAll(ctx context.Context, s selection, expected int) (int, er
 		}
 	}
 	purged := c.newCounter(fmt.Sprintf("of %d entities purged", expected))
-	err := c.eachPage(ctx, s, func(ids []string) error {
-		for batch := range slices.Chunk(ids, inspect.MaxPurgeIDs) {
+	err := c.eachPage(ctx, s, url.Values{}, func(page inspect.IDs) error {
+		for batch := range slices.Chunk(page.IDs, inspect.MaxPurgeIDs) {
 			if err := c.postPurge(ctx, s.kind, batch, false); err != nil {
 				return err
 			}

@@ -8,8 +8,6 @@ import (
 	"io"
 	"os"
 	"strings"
-	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/internal/inspect"
@@ -38,22 +36,6 @@ func formatStateFile(s inspect.EditableState) (string, error) {
 		return indented, nil
 	}
 	return text, nil
-}
-
-// escapeInvisible escapes the characters in JSON that could control a terminal, or that would be lost
-// as byte order marks.
-func escapeInvisible(text string) string {
-	var b strings.Builder
-	for _, r := range text {
-		if r == '\n' || !unicode.In(r, unicode.Cc, unicode.Cf) {
-			b.WriteRune(r)
-			continue
-		}
-		for _, unit := range utf16.AppendRune(nil, r) {
-			fmt.Fprintf(&b, `\u%04x`, unit)
-		}
-	}
-	return b.String()
 }
 
 func readStateFile(path string) (stateFile, error) {

@@ -11,6 +11,9 @@ type IDs struct {
 	Next string   `json:"next,omitempty"` // the argument "after" for the next page, if there is one
 	// States has an entry for each ID, if the request asks for them.
 	States []Preview `json:"states,omitempty"`
+	// Dumps has the first page of each ID's records, if the request asks for them. An entry is nil if that
+	// page does not fit into the response.
+	Dumps []*Dump `json:"dumps,omitempty"`
 }
 
 // MaxPreviewBytes bounds the text of a Preview.
