@@ -18,14 +18,14 @@ import (
 // minToken is the minimum length of a token in bytes.
 const minToken = 16
 
-// Config configures the service. The zero value serves queries and refuses commands.
+// Config configures the service. The zero value serves, on loopback, the queries that show no user's data.
 type Config struct {
-	// Token is the bearer token that commands require. It should be random and must have at least
-	// 16 bytes. If it is empty, all commands are refused.
+	// Token is the bearer token that commands, IDs and entity data require. It should be random and must
+	// have at least 16 bytes. If it is empty, all such requests are refused.
 	Token string
 	// TLS makes [Serve] use HTTPS. If it is nil, Serve uses plain HTTP.
 	TLS *tls.Config
-	// Plaintext allows [Serve] to accept a Token on a non-loopback address without TLS.
+	// Plaintext allows [Serve] to listen on a non-loopback address without TLS.
 	Plaintext bool
 	// ProbeAddress is a second address on which [Serve] and [Listen] serve only the health probes and
 	// /metrics, over plain HTTP. Kubernetes and Prometheus can use it while the rest of the API stays
@@ -67,6 +67,9 @@ func (c *Config) validate() error {
 	if strings.ContainsFunc(c.Token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		faults = append(faults, errors.New("admin: Token contains a space, newline or other character that a bearer token cannot contain; if it was read from a file, trim it"))
 	}
+	if strings.Trim(c.Token, `"',`) != c.Token {
+		faults = append(faults, errors.New("admin: Token begins or ends with a quote or a comma: remove it"))
+	}
 	if c.Backup != nil && len(c.Stores) > 0 {
 		faults = append(faults, errors.New("admin: Backup and Stores are both set: list all stores in Stores instead"))
 	}
@@ -94,11 +97,16 @@ func (c *Config) drain(node *clusterd.Node) {
 	})
 }
 
-// checkListener returns an error if the token would be sent to this address without protection.
+// checkListener refuses an unprotected address that other machines can reach.
 func (c *Config) checkListener(listener net.Addr) error {
-	at, ok := listener.(*net.TCPAddr)
-	if c.Token == "" || c.TLS != nil || c.Plaintext || ok && at.IP.IsLoopback() {
+	if c.TLS != nil || c.Plaintext || isLoopback(listener) {
 		return nil
 	}
-	return errors.New("admin: the Token would be sent unencrypted: listen on loopback, set TLS, or set Plaintext if the network is trusted")
+	return errors.New("admin: other machines could read the cluster's state, and any Token, without encryption: " +
+		"listen on loopback and use ProbeAddress for probes and metrics, set TLS, or set Plaintext if the network is trusted")
+}
+
+func isLoopback(listener net.Addr) bool {
+	at, ok := listener.(*net.TCPAddr)
+	return ok && at.IP.IsLoopback()
 }

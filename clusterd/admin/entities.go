@@ -22,9 +22,9 @@ import (
 const inspectTimeout = 8 * time.Second
 
 func (h *Handler) routeInspection() {
-	h.routeQuery("/entities", "the busiest, slowest and stuck entities, the deepest queues, calls by method, and failing and overdue work, which is listed only with the token", h.activity, "scope")
+	h.routeQuery("/entities", "calls by method; with the token, also the busiest, slowest and stuck entities, the deepest queues, and failing and overdue work", h.activity, "scope")
 	h.routeQuery("/stacks", "stuck and abandoned handlers with their stacks, and overdue work; requires the token", h.stacks, "scope")
-	h.routeQuery("/entity", "kind=NAME, id=ID: one entity's node and queue; contents=true adds its data and requires the token", h.lookup, "kind", "id", "contents", "scope")
+	h.routeQuery("/entity", "kind=NAME, id=ID: one entity's node, and with the token its queue; contents=true adds its data and requires the token", h.lookup, "kind", "id", "contents", "scope")
 	h.routeQuery("/parked", "the oldest parked sends; kind=NAME or id=ID selects some; requires the token", h.parked, "kind", "id", "scope")
 	h.routeCommand("/retry", "id=ID: sends a parked send again", h.unpark(typed.RetryMethod, "is sent again"), "id")
 	h.routeCommand("/discard", "id=ID: deletes a parked send", h.unpark(typed.DiscardMethod, "is deleted, and will never be handled"), "id")
@@ -35,7 +35,7 @@ func (h *Handler) routeInspection() {
 
 // requireToken guards a query that reveals users' data.
 func (h *Handler) requireToken(r *http.Request) error {
-	const what = "lists of IDs, states, stacks, parked sends and profiles"
+	const what = "IDs, states, stacks, profiles and the names of topics and tables"
 	_, err := h.authorize(r, slices.Collect(maps.Keys(r.Form))...) // the route checks the arguments
 	switch statusOf(err) {
 	case http.StatusForbidden:
@@ -89,7 +89,7 @@ func (h *Handler) hostedKind(name string) (stored string, ok bool) {
 }
 
 func (h *Handler) activity(r *http.Request) (any, error) {
-	return h.gatherActivity(r, h.reportTimeout(), func() (a inspect.Activity) {
+	all, err := h.gatherActivity(r, h.reportTimeout(), func() (a inspect.Activity) {
 		if local := router.Of(h.node.System()); local != nil {
 			a = local.Meter.Activity()
 		}
@@ -97,11 +97,12 @@ func (h *Handler) activity(r *http.Request) (any, error) {
 		if rt := entities.Of(h.node.System()); rt != nil {
 			a.Failing = rt.Failing()
 		}
-		if !h.hasToken(r) {
-			a.Overdue.Oldest, a.Failing.Oldest = nil, nil
-		}
 		return a
 	})
+	if !h.hasToken(r) {
+		all = all.WithoutIDs()
+	}
+	return all, err
 }
 
 func (h *Handler) stacks(r *http.Request) (any, error) {
@@ -147,19 +148,22 @@ func (h *Handler) lookup(r *http.Request) (any, error) {
 	if !hosted {
 		return nil, unknownKind(name, h.clusterKinds(r.Context()))
 	}
+	var e inspect.Entity
 	switch home, _ := router.Of(h.node.System()).Home(kind, slots.Of(id)); {
 	case home.Address == h.node.Self().Address:
-		return h.lookupHere(r.Context(), shardstate.Key{Kind: kind, ID: id}, contents == "true"), nil
+		e = h.lookupHere(r.Context(), shardstate.Key{Kind: kind, ID: id}, contents == "true")
 	case home.Address == "" || nodeOnly:
 		return nil, refuse(http.StatusServiceUnavailable, "the entity is moving, or no node serves it: try again, or run pandoctl status")
 	default:
-		var e inspect.Entity
 		r.Form.Set("kind", kind)
 		if err := h.queryNode(r.Context(), home.Address, r, &e); err != nil {
 			return nil, refuse(statusOf(err), "the entity is on %s: %s", home.Address, err)
 		}
-		return e, nil
 	}
+	if !h.hasToken(r) { // they would show that the entity exists, and name another that blocks its shard
+		e.Queued, e.Running = 0, nil
+	}
+	return e, nil
 }
 
 func (h *Handler) lookupHere(ctx context.Context, key shardstate.Key, withContents bool) (e inspect.Entity) {

@@ -23,9 +23,9 @@ func (h *Handler) routeProjections() {
 	h.routeCommand("/start-rebuild", "name=NAME: rebuilds a paused projection, whose results you have deleted", h.onProjection(startRebuild), "name")
 }
 
-// projections includes the errors only for a request with the token, because they may quote events.
+// projections includes failing records and errors, which may quote events, only for a request with the token.
 func (h *Handler) projections(r *http.Request) (any, error) {
-	withErrors := h.hasToken(r)
+	withData := h.hasToken(r)
 	statuses, err := h.projectionStatuses(r.Context())
 	all := inspect.Projections{Projections: []inspect.Projection{}}
 	for _, s := range statuses {
@@ -40,14 +40,11 @@ func (h *Handler) projections(r *http.Request) (any, error) {
 		case s.Building > 0:
 			p.Status = "building"
 		}
-		if withErrors {
+		if withData {
 			p.Error = s.Error
-		}
-		for _, f := range s.Failing[:min(len(s.Failing), inspect.MaxFailing)] {
-			if !withErrors {
-				f.Error = ""
+			for _, f := range s.Failing[:min(len(s.Failing), inspect.MaxFailing)] {
+				p.Failing = append(p.Failing, inspect.FailingRecord(f))
 			}
-			p.Failing = append(p.Failing, inspect.FailingRecord(f))
 		}
 		all.Projections = append(all.Projections, p)
 	}

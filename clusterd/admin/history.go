@@ -65,12 +65,15 @@ func logText(e Event) string {
 	return ""
 }
 
-// logCommand records an operator's command. It omits the details that need the token.
+// logCommand records an operator's command. The history needs no token, so it has the effects only of the
+// commands that never name an entity.
 func (t *timeline) logCommand(name, effect string) {
 	switch name {
+	case "leave", "down", "finalize", "shutdown", "recover", "yield", "move", "loglevel",
+		"reindex", "drop-projection", "resume-projection", "rebuild-projection", "start-rebuild":
 	case "retry", "discard":
 		effect = "one or more parked sends"
-	case "cancel", "delete", "delete-item", "clear-map", "replace-state", "skip-event":
+	default:
 		effect = "one or more entities, which this node's log names"
 	}
 	t.log(name + ": " + effect)

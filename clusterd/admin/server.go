@@ -63,14 +63,14 @@ func Listen(address string, cfg Config) (*Server, error) {
 	if err != nil {
 		return nil, fmt.Errorf("admin: listen on %s: %w", address, err)
 	}
-	s, err := newServer(ln, cfg)
+	s, err := newServer(ln, address, cfg)
 	if err != nil {
 		return nil, errors.Join(err, ln.Close())
 	}
 	return s, nil
 }
 
-func newServer(ln net.Listener, cfg Config) (_ *Server, err error) {
+func newServer(ln net.Listener, address string, cfg Config) (_ *Server, err error) {
 	if err := errors.Join(cfg.checkListener(ln.Addr()), cfg.validate()); err != nil {
 		return nil, err
 	}
@@ -81,10 +81,13 @@ func newServer(ln net.Listener, cfg Config) (_ *Server, err error) {
 		}
 		s.servers[1] = s.start(s.probes, s.serveProbes)
 	}
+	serve := s.serveAll
 	if cfg.TLS != nil {
 		ln = tls.NewListener(ln, cfg.TLS)
+	} else if isLoopback(ln.Addr()) {
+		serve = checkHost(address, serve)
 	}
-	s.servers[0] = s.start(ln, s.serveAll)
+	s.servers[0] = s.start(ln, serve)
 	return s, nil
 }
 

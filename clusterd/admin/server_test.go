@@ -29,7 +29,7 @@ func webOver(k *clustertest.Kit, cfg Config, network *memnet.Network) (*Server, 
 		k.T.Fatal(err)
 	}
 	cfg.Plaintext = true
-	s, err := newServer(ln, cfg)
+	s, err := newServer(ln, "admin:1", cfg)
 	if err == nil {
 		err = s.Attach(k.Node(1), cfg)
 	}
@@ -169,7 +169,8 @@ func TestTokenBeyondLoopback(t *testing.T) {
 		ip   string
 		want bool
 	}{
-		{Config{}, "10.0.0.1", true},
+		{Config{}, "127.0.0.1", true},
+		{Config{}, "10.0.0.1", false},
 		{Config{Token: token}, "127.0.0.1", true},
 		{Config{Token: token}, "::1", true},
 		{Config{Token: token}, "10.0.0.1", false},

@@ -13,7 +13,10 @@ import (
 // 1000, a last element sums up the rest.
 type Table = replicated.TableStats
 
-func (h *Handler) tables(*http.Request) (any, error) {
+func (h *Handler) tables(r *http.Request) (any, error) {
+	if err := h.requireToken(r); err != nil { // a name may contain a user's ID
+		return nil, err
+	}
 	list, err := replicated.TablesOf(h.node)
 	if err != nil {
 		return nil, refuse(http.StatusNotFound, "this program has no replicated data: replicated.Host is not installed")

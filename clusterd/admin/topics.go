@@ -19,7 +19,10 @@ type Topics struct {
 // Topic counts the subscribers of one topic.
 type Topic = pubsub.TopicStats
 
-func (h *Handler) topics(*http.Request) (any, error) {
+func (h *Handler) topics(r *http.Request) (any, error) {
+	if err := h.requireToken(r); err != nil { // a name may contain a user's ID
+		return nil, err
+	}
 	s, err := pubsub.StatsOf(h.node)
 	if err != nil {
 		return nil, refuse(http.StatusNotFound, "this program has no topics: pubsub.Host is not installed")

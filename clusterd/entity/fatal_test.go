@@ -99,7 +99,7 @@ func TestFatalTaskEndsAndItsNeighborsComplete(t *testing.T) {
 				s.wantNotes(fmt.Sprint(i), "done")
 			}
 			s.restart(0, program()...)
-			s.wantAlert(health.WorkFatal, `task account.work of "huge"`)
+			s.wantAlert(health.WorkFatal, "unknown outcome: task account.work")
 			advance(time.Hour)
 			s.wantAlert(health.WorkFatal, "")
 			equal(s, "stored notes", s.state.Total("typed:pando.shard"), 0)
@@ -143,7 +143,7 @@ func TestFatalTurnIsParkedUntilItIsResumed(t *testing.T) {
 		s.wantBalance("slow", 1)
 		s.must(s.add("huge", 10))
 		advance(2 * time.Hour)
-		s.wantAlert(health.WorkFatal, `of "huge"`)
+		s.wantAlert(health.WorkFatal, "is parked: ")
 
 		d.fixed.Store(true)
 		s.must(s.wantParked(1)[0].Retry(s.Context(), s))

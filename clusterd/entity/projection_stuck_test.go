@@ -112,7 +112,7 @@ func TestFatalEventStopsItsProjection(t *testing.T) {
 					o, want := reportOperator{u}, append(numbers(600), "last")
 					record := o.failing()
 					equal(s, "stopped without another crash", record.Crashed && !crashing.Load(), true)
-					u.wantAlert(health.WorkFatal, fmt.Sprintf(`event %d, journal.wrote of "ada"`, record.Number))
+					u.wantAlert(health.WorkFatal, "has stopped at 1 record whose handler crashed")
 					if remedy == "skip" {
 						o.expect(o.skip(record), "")
 					} else {

@@ -85,13 +85,15 @@ func inspectCommands() []command {
 		about: "show the messages, queues and latency of a node's connections",
 		run:   query("/peers", printPeers, "at"),
 	}, {
-		name:  "topics",
-		about: "list the topics with the most subscribers",
-		run:   query("/topics", printTopics),
+		name:    "topics",
+		about:   "list the topics with the most subscribers",
+		details: "Requires the token.",
+		run:     withToken(query("/topics", printTopics)),
 	}, {
-		name:  "tables",
-		about: "list replicated maps, sets and counters with their sizes",
-		run:   query("/tables", printTables),
+		name:    "tables",
+		about:   "list replicated maps, sets and counters with their sizes",
+		details: "Requires the token.",
+		run:     withToken(query("/tables", printTables)),
 	}, {
 		name:  "ring",
 		about: "show each node's share of the ring",
@@ -117,9 +119,9 @@ func operateCommands() []command {
 		name: "drain", args: "ADDRESS", minArgs: 1, maxArgs: 1,
 		about: "copy a member's replicas to other nodes, and then make it leave",
 		details: "Use it to remove a machine permanently. The member serves while its shards and ring ranges are copied, and missing replicas are rebuilt without waiting for Rebuild. " +
-			"Progress goes to standard error. If no other node can take the replicas at the start, it warns you to keep the directory and acts like leave. " +
-			"Otherwise the directory can be deleted after exit status 0. After Ctrl-C the member keeps running, and takes replicas again unless you repeat the command within 90 s.",
-		flags: []cli.Flag{&cli.BoolFlag{Name: "no-leave", Usage: "only copy the replicas, and fail if that is impossible; then stop the node with its process manager within 90 s"}},
+			"Progress goes to standard error. If no other node can take the replicas, it fails and the member keeps running; add a node, or use leave. " +
+			"The directory can be deleted after exit status 0. After Ctrl-C the member keeps running, and takes replicas again unless you repeat the command within 90 s.",
+		flags: []cli.Flag{&cli.BoolFlag{Name: "no-leave", Usage: "only copy the replicas; then stop the node with its process manager within 90 s"}},
 		run:   drainMember,
 	}, {
 		name: "down", args: "ADDRESS", minArgs: 1, maxArgs: 1,

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -16,8 +17,8 @@ func entityCommands() []command {
 	return []command{{
 		name:    "hot",
 		about:   "list the entities with the most calls, the most time and the longest calls, and the deepest queues",
-		details: "Calls are those of the last 30 to 60 seconds. Above 1,000 calls per second and method, they are estimated from a sample.",
-		run:     query("/entities", printHot),
+		details: "Calls are those of the last 30 to 60 seconds. Above 1,000 calls per second and method, they are estimated from a sample. Requires the token.",
+		run:     withToken(listHot),
 	}, {
 		name:    "methods",
 		about:   "show calls, errors and latency by kind and method",
@@ -26,12 +27,12 @@ func entityCommands() []command {
 	}, {
 		name:    "stuck",
 		about:   "list stuck handlers with their stacks, and overdue work with its reasons",
-		details: "A handler is stuck after 10 seconds. Abandoned handlers have ignored their deadline and no longer block anything. A timer, task, job, send or backfill is overdue once it has failed or waited for 10 minutes. Each list has the oldest 20. Stacks and overdue work are shown only with the token. Taking stacks briefly pauses each node that has a stuck handler.",
+		details: "A handler is stuck after 10 seconds. Abandoned handlers have ignored their deadline and no longer block anything. A timer, task, job, send or backfill is overdue once it has failed or waited for 10 minutes. Each list has the oldest 20. Without the token, it shows only their numbers. Taking stacks briefly pauses each node that has a stuck handler.",
 		run:     withToken(stuck),
 	}, {
 		name: "entity", args: "KIND ID", minArgs: 2, maxArgs: 2,
 		about:   "show an entity's node, state, maps, timers, tasks and history",
-		details: "Does not start the entity, and works while it is stuck. Without the token it shows only the node and the queue. Put -- before an ID that begins with a dash.",
+		details: "Does not start the entity, and works while it is stuck. Without the token it shows only the node. Put -- before an ID that begins with a dash.",
 		run:     withToken(lookUpEntity),
 	}, {
 		name: "parked", args: "[KIND]", maxArgs: 1,
@@ -74,6 +75,14 @@ func withToken(run func(context.Context, *call) error) func(context.Context, *ca
 	}
 }
 
+func listHot(ctx context.Context, c *call) error {
+	a, err := fetchAndPrint(ctx, c, "/entities", nil, printHot)
+	if err == nil && a.IDsHidden {
+		return errors.New("this command requires the node's token: check $PANDO_TOKEN or -token-file")
+	}
+	return err
+}
+
 func printHot(w io.Writer, a inspect.Activity) {
 	printSection(w, a.Stuck, "STUCK\tRUNNING\tWAITING\tNODE", func(h inspect.Handler) {
 		row(w, h.Name(), formatSeconds(h.Seconds), h.Queued, h.Node)
@@ -90,7 +99,7 @@ func printHot(w io.Writer, a inspect.Activity) {
 	printSection(w, a.Queues, "DEEPEST QUEUES\tWAITING\tNODE", func(q inspect.Queue) {
 		row(w, q.Describe(), q.Messages, q.Node)
 	})
-	if len(a.Stuck)+len(a.Busiest)+len(a.Queues) == 0 {
+	if len(a.Stuck)+len(a.Busiest)+len(a.Queues) == 0 && !a.IDsHidden {
 		row(w, "no entity was called recently")
 	}
 	printGaps(w, a.Missing, inspect.Coverage{})

@@ -32,14 +32,15 @@ func printEntity(w io.Writer, e inspect.Entity) {
 	if e.Shard != nil {
 		row(w, "shard", *e.Shard)
 	}
+	if e.Contents == nil {
+		row(w)
+		row(w, "to see its queue, state, timers, tasks and history, set $PANDO_TOKEN or use -token-file")
+		return
+	}
 	row(w, "waiting", e.Queued)
 	row(w)
 	for _, h := range e.Running {
 		printHandler(w, h)
-	}
-	if e.Contents == nil {
-		row(w, "to see its state, timers, tasks and history, set $PANDO_TOKEN or use -token-file")
-		return
 	}
 	printContents(w, e.Contents)
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
@@ -22,16 +21,16 @@ func printStuck(w io.Writer, s inspect.Stacks) {
 	for _, h := range s.Stuck {
 		printHandler(w, h)
 	}
-	if rest := s.StuckCount - len(s.Stuck); rest > 0 {
+	if rest := s.StuckCount - len(s.Stuck); rest > 0 && len(s.Stuck) > 0 {
 		row(w, fmt.Sprintf("and %d more", rest))
+	} else if rest > 0 {
+		row(w, fmt.Sprintf("stuck handlers: %d; to list them, set $PANDO_TOKEN or use -token-file", rest))
 	}
 	for _, h := range s.Abandoned {
 		printHandler(w, h)
 	}
-	if all := slices.Concat(s.Stuck, s.Abandoned); len(all) == 0 {
+	if s.StuckCount+len(s.Abandoned) == 0 {
 		row(w, "no handler is stuck")
-	} else if all[0].Stack == "" {
-		row(w, "to see the stacks, set $PANDO_TOKEN or use -token-file")
 	}
 	printOverdue(w, s.Overdue)
 	printGaps(w, s.Missing, inspect.Coverage{})

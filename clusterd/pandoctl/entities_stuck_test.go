@@ -80,7 +80,7 @@ func TestRemedyForOverdueWork(t *testing.T) {
 		if got := response.Body.String(); !strings.Contains(got, "a bug") || !strings.Contains(got, "429 quota") {
 			c.T.Errorf("got %s, want the reasons of the work that has just failed", got)
 		}
-		s.expect("hot -o json"+withoutToken, 0, failing, "!quota|a bug")
+		s.expect("methods -o json"+withoutToken, 0, failing, "!quota|a bug|secret")
 		time.Sleep(9 * time.Minute)
 		s.expect("status", 0, "! -> ")
 		s.expect("entity bill secret0", 0, `card0 +charge +retrying .* attempts, next in \d+ s: 429 quota.*exceeded`, "!\x1b")

@@ -171,13 +171,15 @@ func TestStuckEntitiesAreVisible(t *testing.T) {
 		s.expect("status", 0)
 		time.Sleep(15 * time.Second)
 		for _, kind := range shopKinds {
-			s.expect("status", 1, "UNHEALTHY: .*"+kind+`/x has been in .* for 1\ds`)
+			s.expect("status", 1, "UNHEALTHY: .*"+kind+` has been in .* for 1\ds`, "!/x")
 			s.expect("hot", 0, `(?s)DEEPEST.*`+kind+`/x +3[01] `)
 			s.expect("entity "+kind+" x", 0, `waiting +3[01]\n`, `\(\*shop\).obey`)
 			s.expect("entity "+kind+" x"+withoutToken, 0, `node +n[23]:1`, "!obey", "!before")
 		}
 		s.expect("stuck", 0, `cart/x.*\n(  .*\n)+.*shopCart`, `wallet/x.*blocks shard.*\n(  .*\n)+.*shopWallet`, `order/x.*\n(  .*\n)+.*setOrder`)
-		s.expect("stuck"+withoutToken, 0, "cart/x", "!obey")
+		s.expect("stuck"+withoutToken, 0, "stuck handlers: 3", "!/x|obey")
+		s.expect("hot"+withoutToken, 1, "requires the node's token", "!/x")
+		s.expect("entity wallet {x}neighbor"+withoutToken, 0, "!wallet/x")
 		s.expect("entity wallet x", 0, `STATE\n  "before"`)
 		s.expect("entity order x", 0, `STATE .*\n  "before"`, "was-set")
 		s.expect("entity wallet {x}neighbor", 0, "wallet/x .* blocks shard")
@@ -206,7 +208,7 @@ func TestMoveFreesABlockedShard(t *testing.T) {
 		s.expect(remedy+other, 0)
 		time.Sleep(3 * time.Second)
 		s.expect("entity wallet {x}neighbor", 0, `STATE\n  "delayed"`)
-		s.expect("status", 1, "wallet/x has been", "!blocks shard")
+		s.expect("status", 1, "wallet has been", "!blocks shard")
 	})
 }
 

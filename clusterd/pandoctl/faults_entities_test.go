@@ -149,12 +149,12 @@ func messageFaults() []fault {
 	return []fault{{
 		name: "a handler is stuck", setup: hostedFrom(1),
 		inject:    func(d *drill) { hung.Store(true); d.T.Cleanup(func() { hung.Store(false) }); tell(d, 1) },
-		condition: health.HandlerStuck, exit: 1, text: "worker/w1", remedy: "run pandoctl stuck",
+		condition: health.HandlerStuck, exit: 1, text: "an entity of the kind worker has been in", remedy: "run pandoctl stuck",
 		follow: func(d *drill) { d.says(true, "worker/w1", "stuck"); hung.Store(false) },
 	}, {
 		name: "a queue is deep", setup: hostedFrom(1),
 		inject:    func(d *drill) { slow.Store(true); tell(d, 12_000) },
-		condition: health.QueueDeep, text: "messages are waiting for .*worker/w1", remedy: "make the handler faster",
+		condition: health.QueueDeep, text: "messages are waiting for an entity of the kind worker", remedy: "make the handler faster",
 		follow: func(*drill) { slow.Store(false) },
 	}, {
 		name: "a singleton cannot start", setup: drillSetup{configure: func(_ *drill, _ int, cfg *clusterd.Config) {

@@ -18,7 +18,7 @@ func projectionCommands() []command {
 	return []command{{
 		name:    "projections",
 		about:   "show the status and lag of each projection",
-		details: "Also lists the events and states at which projections have stopped, and then exits with 1. Errors are shown only with the token.",
+		details: "Exits with 1 if a projection has stopped. With the token, it also lists the events and states at which that happened, and their errors.",
 		run:     withToken(listProjections),
 	}, {
 		name: "resume-projection", args: "NAME", minArgs: 1, maxArgs: 1,

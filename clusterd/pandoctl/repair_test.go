@@ -288,7 +288,7 @@ func (w *workshop) testSkip() {
 	w.set("e", invoice{Cents: 100, Note: "bill"})
 	failing := regexp.MustCompile(`revenue +invoice +e +(\d+) +billed .*negative amount`)
 	number := failing.FindStringSubmatch(w.await("projections", 1, failing.String()))[1]
-	w.expect("projections"+withoutToken, 1, number, "!negative")
+	w.expect("projections"+withoutToken, 1, "stopped", "!billed|negative")
 	w.expect("resume-projection revenue", 0, "tries again in 1 shards")
 	w.expect("skip-event revenue invoice e 1e3", 1, "want the number")
 	w.expect("skip-event revenue invoice f "+number, 1, "has not stopped at that record")
@@ -371,7 +371,7 @@ func TestRepairsInterruptAStuckTimer(t *testing.T) {
 		s.send("x", "hang later", 1)
 		s.send("y", "hang later", 1)
 		time.Sleep(11 * time.Second)
-		s.expect("status", 1, "order/x has been in set .* -> .*pandoctl cancel, replace-state or delete")
+		s.expect("status", 1, "order has been in set .* -> .*pandoctl cancel, replace-state or delete")
 		s.expect("replace-state order x "+edit(s.T, s.expect("state order x", 0), "hang later", "edited"), 0)
 		s.expect("cancel order x hang", 0)
 		s.expect("delete order y", 0)

@@ -1,6 +1,6 @@
 // The in-memory kinds and the topics of the cluster.
 import { $, count, element, hint, table } from "./dom.js";
-import { Poller, query } from "./api.js";
+import { Poller, query, session } from "./api.js";
 import { entitiesHash } from "./route.js";
 import { show } from "./stored.js";
 
@@ -21,7 +21,7 @@ export function drawActors(nodes) {
 export function topicsPoller(interval) {
   let total = 0;
   return new Poller(() => 2.5 * interval() + total * pausePerTopic, async () => {
-    if ($("cluster-view").hidden) return;
+    if ($("cluster-view").hidden || !session.token) return;
     const { largest, topics = 0 } = await query("topics"); // it fails in a program without pub/sub
     const rows = (largest ?? []).slice(0, mostTopics).map((t) => [element("bdi", {}, t.topic), t.subscribers.toLocaleString("en")]);
     total = topics;

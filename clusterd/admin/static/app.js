@@ -17,7 +17,7 @@ const patience = 25000; // ms for an overview, which waits for the other nodes
 
 const picture = new Picture();
 const rates = new Rates();
-const unlock = new Unlock(() => entities.open());
+const unlock = new Unlock(() => { entities.open(); topics.now(); });
 const command = new Command(unlock, commandEnded);
 const members = new Members(command);
 const entities = new Entities(command, interval);

@@ -55,7 +55,8 @@ export class Entities {
 
   async loadActivity() {
     const a = await query("entities");
-    replace($("activity-gaps"), a.error ? hint(a.error + " These figures are out of date.", "warning") : gaps(a));
+    replace($("activity-gaps"), a.error ? hint(a.error + " These figures are out of date.", "warning") : gaps(a),
+      a.ids_hidden && !$("activity-view").hidden && hint("Enter the admin token to see the busiest and slowest entities.", "note"));
     if (a.error) return;
     this.failures.draw(a);
     drawActivity(a);

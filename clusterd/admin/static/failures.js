@@ -32,7 +32,7 @@ export class Failures {
     this.stacks = new Map([...this.stacks].filter(([key]) => keys.includes(key)));
     $("stuck-panel").hidden = total === 0;
     $("stuck-count").textContent = shownOf(stuck.length, total);
-    replace($("stuck"), this.stackGaps, ...stuck.map((h) => handler({ ...h, stack: this.stacks.get(keyOf(h)) })));
+    replace($("stuck"), stuck.length === 0 && hint("Enter the admin token to see the entities."), this.stackGaps, ...stuck.map((h) => handler({ ...h, stack: this.stacks.get(keyOf(h)) })));
   }
 }
 

@@ -121,17 +121,17 @@ func (rt *Runtime) FeedStats() (s FeedStats) {
 	return s
 }
 
-// feedFindings omits the errors of handlers, which may quote an entity's data.
+// feedFindings omits IDs and the errors of handlers, which may quote an entity's data.
 func (rt *Runtime) feedFindings() (all []health.Finding) {
 	add := func(c *health.Condition, remedy, format string, args ...any) {
 		all = append(all, health.Finding{Condition: c, Text: fmt.Sprintf(format, args...), Remedy: remedy})
 	}
 	stats := rt.FeedStats()
 	for _, p := range stats.Projections {
-		if fatal := fatalRecords(p); fatal != nil {
-			add(health.WorkFatal, "find the cause in the last output of the crashed processes, deploy a fix, and run pandoctl resume-projection "+p.Name+"; or skip the record with pandoctl skip-event",
-				"projection %s has stopped at records that crashed their process each time they were handled: %s", p.Name, firstFew(fatal))
-			p.Stopped -= len(fatal)
+		if fatal := countCrashed(p); fatal > 0 {
+			add(health.WorkFatal, "find the records with pandoctl projections and the cause in the last output of the crashed processes, deploy a fix, and run pandoctl resume-projection "+p.Name+"; or skip the record with pandoctl skip-event",
+				"projection %s has stopped at %s whose handler crashed its process each time", p.Name, countOf(fatal, "record"))
+			p.Stopped -= fatal
 		}
 		if p.MissedRecently {
 			add(health.ProjectionIncomplete, "if it needs them, rebuild it once all nodes run this program; otherwise this warning ends after a day",
@@ -154,11 +154,11 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 	return all
 }
 
-func fatalRecords(p typed.ProjectionStatus) (names []string) {
+func countCrashed(p typed.ProjectionStatus) (n int) {
 	for _, r := range p.Failing {
 		if r.Crashed {
-			names = append(names, describeRecord(&durablepb.RecordName{Kind: r.Kind, Id: r.ID, Event: r.Event, Number: r.Number}))
+			n++
 		}
 	}
-	return names
+	return n
 }

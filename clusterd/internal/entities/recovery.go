@@ -60,14 +60,23 @@ func (rt *Runtime) fatalWorkFindings() (findings []health.Finding) {
 	add := func(work []string, result, remedy string) {
 		if len(work) > 0 {
 			findings = append(findings, health.Finding{
-				Condition: health.WorkFatal, Text: "work that crashed its process each time it ran " + result + ": " + firstFew(work),
-				Remedy: "find the cause in the last output of the crashed processes, deploy a fix, and " + remedy,
+				Condition: health.WorkFatal, Text: "work that crashed its process each time it ran " + result + ": " + firstFew(withoutIDs(work)),
+				Remedy: "find the entity in the log and the cause in the last output of the crashed processes, deploy a fix, and " + remedy,
 			})
 		}
 	}
 	add(ended, "has ended with an unknown outcome", "start the task again if it is still needed; this problem is listed for an hour")
 	add(parked, "is parked", "run pandoctl retry ID with the ID that pandoctl parked shows; or drop the work with pandoctl discard ID")
 	return findings
+}
+
+// withoutIDs cuts the IDs off texts of describeWork, which shards also store.
+func withoutIDs(texts []string) (cut []string) {
+	for _, text := range texts {
+		before, _, _ := strings.Cut(text, ` of "`)
+		cut = append(cut, before)
+	}
+	return cut
 }
 
 // recoveries yields the recovery of each run that has not ended.

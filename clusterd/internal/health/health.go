@@ -16,7 +16,7 @@ import (
 const DevelopmentKey = "pando-dev"
 
 // Finding is an occurrence of a condition on one node. Anyone who can reach the admin service can
-// read it, so it must not contain secrets or entity state.
+// read it, so it must not contain secrets, IDs or entity state.
 type Finding struct {
 	Condition *Condition
 	Text      string // what is wrong, as a lower-case clause

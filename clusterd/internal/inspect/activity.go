@@ -18,6 +18,18 @@ type Activity struct {
 	Overdue   Overdue   `json:"overdue"`
 	Failing   Overdue   `json:"failing"` // work that has failed, but is not overdue yet
 	Missing   []Missing `json:"missing,omitempty"`
+	// IDsHidden means that the request lacked the token, so the lists of entities and work are empty.
+	IDsHidden bool `json:"ids_hidden,omitempty"`
+}
+
+// WithoutIDs returns only the counts and methods.
+func (a Activity) WithoutIDs() Activity {
+	public := Activity{Overdue: Overdue{Count: a.Overdue.Count}, Missing: a.Missing, IDsHidden: true}
+	public.Merge(Activity{ // the lists become empty instead of nil
+		Backlog: Backlog{StuckCount: a.StuckCount, Queued: a.Queued, Parked: a.Parked},
+		Methods: a.Methods, Failing: Overdue{Count: a.Failing.Count},
+	})
+	return public
 }
 
 // Missing is a member whose part of a response is missing.

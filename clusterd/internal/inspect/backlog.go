@@ -41,10 +41,13 @@ type Handler struct {
 }
 
 // Describe returns a sentence about the handler.
-func (h Handler) Describe() string {
-	text := h.Name() + " is running " + cmp.Or(h.Method, "a handler")
+func (h Handler) Describe() string { return h.DescribeAs(h.Name()) }
+
+// DescribeAs is like Describe with another name for the entity.
+func (h Handler) DescribeAs(name string) string {
+	text := name + " is running " + cmp.Or(h.Method, "a handler")
 	if h.Seconds >= 1 {
-		text = fmt.Sprintf("%s has been in %s for %v", h.Name(), cmp.Or(h.Method, "one handler"), time.Duration(h.Seconds)*time.Second)
+		text = fmt.Sprintf("%s has been in %s for %v", name, cmp.Or(h.Method, "one handler"), time.Duration(h.Seconds)*time.Second)
 	}
 	if h.Abandoned {
 		return text + " (abandoned)"

@@ -28,7 +28,7 @@ type Entity struct {
 	Shard   *int      `json:"shard,omitempty"`
 	Queued  int       `json:"queued"`
 	Running []Handler `json:"running,omitempty"`
-	// Contents is nil in a response to a request without the token.
+	// Contents is nil unless the request asks for it. Without the token, Queued and Running are zero too.
 	Contents *Contents `json:"contents,omitempty"`
 }
 

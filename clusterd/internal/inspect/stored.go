@@ -32,7 +32,7 @@ type Projection struct {
 	Behind uint64  `json:"behind"` // events
 	Lag    float64 `json:"lag_seconds"`
 	Error  string  `json:"error,omitempty"` // only with the token
-	// Failing holds at most one record per shard, and at most MaxFailing in all.
+	// Failing holds at most one record per shard, and at most MaxFailing in all. It needs the token.
 	Failing []FailingRecord `json:"failing,omitempty"`
 	// Missed describes what the results may lack until the projection is rebuilt.
 	Missed []string `json:"missed,omitempty"`
@@ -48,7 +48,7 @@ type FailingRecord struct {
 	Event   string `json:"event,omitempty"` // empty for a state
 	Number  uint64 `json:"number"`
 	Crashed bool   `json:"crashed,omitempty"` // it is not retried until an operator resumes the projection
-	Error   string `json:"error,omitempty"`   // only with the token
+	Error   string `json:"error,omitempty"`
 }
 
 // MaxParked is the number of parked sends in one response.

@@ -21,7 +21,7 @@ import (
 )
 
 // Usage is the flag's help text.
-const Usage = "`address` for pandoctl, health probes and Prometheus; commands require a loopback address and the token in $PANDO_TOKEN. Disabled by default"
+const Usage = "loopback `address` for pandoctl, health probes and Prometheus; commands and entity data require the token in $PANDO_TOKEN. Disabled by default"
 
 // ProbesUsage is the help text of the flag -probes.
 const ProbesUsage = "second `address` that serves only health probes and metrics, so that -admin can stay on loopback"
@@ -53,7 +53,7 @@ type Service struct {
 // any store. It logs periodically until [Service.Attach] or [Service.Close] is called.
 func Listen(address, probes string, log *slog.Logger) (*Service, error) {
 	s := &Service{token: strings.TrimSpace(os.Getenv("PANDO_TOKEN"))} // a token from a file may end in a newline
-	if err := checkProbes(address, probes); err != nil {
+	if err := errors.Join(CheckLoopback(address), checkProbes(address, probes)); err != nil {
 		return nil, err
 	}
 	if address != "" {
@@ -62,11 +62,16 @@ func Listen(address, probes string, log *slog.Logger) (*Service, error) {
 		if errors.As(err, new(*net.OpError)) {
 			return nil, endpoint.ListenError("admin", address, err)
 		} else if err != nil {
-			return nil, cli.Usagef("$PANDO_TOKEN: %s (with a token, keep -admin on loopback, and use -probes for probes and metrics)", err)
+			return nil, cli.Usagef("$PANDO_TOKEN: %s", err)
 		}
 	}
 	s.endProgress = logProgress(log)
 	return s, nil
+}
+
+// CheckLoopback refuses a value of -admin that other machines can reach.
+func CheckLoopback(address string) error {
+	return endpoint.CheckPublic("admin", address, false, "serve only probes and metrics there, with -probes")
 }
 
 func checkProbes(address, probes string) error {

@@ -64,7 +64,7 @@ func testFatalTask(t *testing.T, pandoctl, postgresURL string) {
 	began := time.Now()
 	awaitResponse(t, admins[0]+"/upload?id="+culprit, "<nil>")
 	awaitResponse(t, admins[0]+"/outcomes", fmt.Sprintf("map[done:%d unknown:1]", slowTasks))
-	status := awaitStatus(1, `members 3(?s:.*)crashed its process.*video.*`+culprit)
+	status := awaitStatus(1, `members 3(?s:.*)crashed its process.*video`)
 	t.Logf("%d deaths in %v\n%s", deaths.Load(), time.Since(began).Round(time.Second), status)
 
 	// Five crashes are counted. An attempt that outlives a move of its shard adds one that is not.

@@ -13,6 +13,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/app"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/examples/internal/adminflag"
+	"github.com/pando-go/pando/examples/internal/endpoint"
 )
 
 // UsesEnvironment reports whether a sample is started as a service of package app, and not with its flags.
@@ -28,11 +30,12 @@ func RunNode(ctx context.Context, service app.Config) error {
 	cluster := &service.Cluster
 	hasSeeds := len(cluster.Seeds) > 0 || cluster.Discovery.Source != nil
 	cluster.Plaintext = hasSeeds || cluster.JoinSecretFile != ""
-	switch {
-	case !hasSeeds && service.Postgres == "":
+	if !hasSeeds && service.Postgres == "" {
 		return errors.New("-seeds has no address")
-	case hasSeeds && cluster.JoinSecretFile == "" && !isLoopback(cluster.Listen):
-		return fmt.Errorf("-listen %q: without a secret, want a loopback address such as 127.0.0.1:7001", cluster.Listen)
+	}
+	hasSecret := !hasSeeds || cluster.JoinSecretFile != "" // without seeds, it is in the database
+	if err := errors.Join(endpoint.CheckPublic("listen", cluster.Listen, hasSecret, "give it a secret"), adminflag.CheckLoopback(service.AdminAddress)); err != nil {
+		return err
 	}
 	cluster.LeaveTimeout = 10 * time.Second
 	service.Embedded.Expect = 3
@@ -40,17 +43,12 @@ func RunNode(ctx context.Context, service app.Config) error {
 		service.Admin.Drain = time.Nanosecond // zero would select the default of package app
 	}
 	if service.Admin.Token == "" { // nobody learns this token, so all commands are refused
-		service.Admin.Token, service.Admin.Plaintext = rand.Text(), true
+		service.Admin.Token = rand.Text()
 	}
 	if err := errors.Join(unsetVariables(), announceHTTP(&service)); err != nil {
 		return err
 	}
 	return service.Run(ctx)
-}
-
-func isLoopback(address string) bool {
-	host, _, _ := net.SplitHostPort(address)
-	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }
 
 func unsetVariables() (err error) {
