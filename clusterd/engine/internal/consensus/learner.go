@@ -136,6 +136,11 @@ func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from 
 	if first == 0 && len(list) <= 1 {
 		return false
 	}
+	c.sendPages(to, list, r, from)
+	return true
+}
+
+func (c *Consensus) sendPages(to member.Node, list []*message.Page, r *member.Record, from member.Identity) {
 	for _, p := range list {
 		p.Active, p.Record, p.From = c.views.ActiveNumber(), r, from
 		if r != nil {
@@ -143,17 +148,18 @@ func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from 
 		}
 		c.node.Send(to, p)
 	}
-	return true
 }
 
 // onLack sends the newest decided view, or its remaining pages, to a node that asks for it.
 func (c *Consensus) onLack(from member.Node, l *message.Lack) {
 	switch v := c.views.Decided; {
 	case l.Number > v.Number:
+	case l.Term == member.Term{}:
+		c.SendView(from)
 	case l.First > 0 && l.Number == v.Number && l.Term == v.Term:
 		c.SendPages(from, int(l.First), nil, member.Identity{})
-	default:
-		c.SendView(from)
+	default: // in pages even if one is enough: a node that joins or follows a recovery refuses a Commit
+		c.sendPages(from, message.Pages(v, 0, c.cfg.MaxMessage, PagesPerRequest), nil, member.Identity{})
 	}
 }
 
