@@ -84,10 +84,11 @@ func (c *clockRepair) taskKeyExpiry(call *openCall) (keep, kept int64) {
 	if call.latest.KeyHorizon == 0 { // the caller is no task
 		return 0, math.MaxInt64
 	}
-	expiry := time.Unix(0, call.latest.KeyHorizon).Add(cmp.Or(call.kind.KeyTTL, defaultKeyTTL))
+	horizon := time.Unix(0, call.latest.KeyHorizon)
 	lead, taskStart := c.check(), call.latest.TaskStart
 	recorded := time.Duration(c.record.GetLead())
-	keep = shardstate.Nanos(expiry.Add(max(lead, recorded)))
+	keep = shardstate.Nanos(horizon.Add(cmp.Or(call.kind.KeyTTL, CappedKeyTTL)).Add(max(lead, recorded)))
+	expiry := horizon.Add(c.run.rt.minKeyTTL(call.kind))
 	if taskStart >= c.record.GetSince() && taskStart <= c.run.rt.caller.Now()+int64(typed.ClockTolerance) {
 		expiry = expiry.Add(recorded)
 	}

@@ -11,7 +11,10 @@ import (
 )
 
 const (
-	defaultKeyTTL = time.Hour
+	// CappedKeyTTL is the default lifetime of the idempotency keys that are kept in memory, where they have a cap.
+	CappedKeyTTL = time.Hour
+	// DiskKeyTTL is that of the keys on disks.
+	DiskKeyTTL = 24 * time.Hour
 	// forgetDelay lets many expired receipts share one command.
 	forgetDelay = 10 * time.Second
 )
@@ -38,7 +41,12 @@ func (k keyedRequest) repeats(r *durablepb.Receipt) bool {
 func (k keyedRequest) addTo(r *durablepb.Receipt, e *entity, now int64) {
 	r.Key, r.Fingerprint = k.key, k.fingerprint
 	r.Target = &durablepb.Target{Kind: e.key.Kind, Id: e.key.ID, Method: k.method}
-	r.KeyExpiry = shardstate.Nanos(time.Unix(0, now).Add(cmp.Or(e.kind.KeyTTL, defaultKeyTTL)))
+	r.KeyExpiry = shardstate.Nanos(time.Unix(0, now).Add(cmp.Or(e.kind.KeyTTL, CappedKeyTTL)))
+}
+
+// minKeyTTL returns the shortest lifetime that a stored key of a typed kind may have.
+func (rt *Runtime) minKeyTTL(k *Kind) time.Duration {
+	return cmp.Or(rt.host.Kinds[k.Name].KeyTTL, rt.cfg.MinKeyTTL, k.KeyTTL, CappedKeyTTL)
 }
 
 // NoteKeyExpiry makes a shard forget its expired receipts once a key in its [Database] has expired.

@@ -50,6 +50,8 @@ type Config struct {
 	MaxOutboxBytes int64
 	// KeyTTL is the lifetime of idempotency keys for the typed kinds that set none. Zero: an hour.
 	KeyTTL time.Duration
+	// MinKeyTTL is the shortest KeyTTL with which the stored keys may have been written. Zero: KeyTTL.
+	MinKeyTTL time.Duration
 
 	// SteadyClock promises that nobody sets the clock, so a distant timer needs only one alarm.
 	SteadyClock bool

@@ -11,6 +11,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/store"
 )
 
 // ServiceName is the name under which the services of all nodes find each other.
@@ -34,12 +36,15 @@ var (
 	_ core.Resuming     = (*Driver)(nil)
 )
 
-// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing, cfg.Poke, cfg.Fitness and
-// cfg.TypesChecked.
+// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing, cfg.Poke, cfg.Fitness,
+// cfg.TypesChecked and the lifetimes of idempotency keys.
 func Install(n *clusterd.Node, cfg Config) error {
 	handle := n.ServiceHandle()
 	cfg.Node, cfg.Timing = clusterNode{handle, n}, n.Timing()
 	cfg.Poke = func() { handle.Poke(ServiceName) }
+	if _, volatile := cfg.Store.(store.Volatile); !volatile {
+		cfg.KeyTTL, cfg.MinKeyTTL = entities.DiskKeyTTL, entities.CappedKeyTTL // disks have held keys of an hour too
+	}
 	if cfg.Host {
 		fitness, err := monitor.Install(n, cfg.Typed, isHost)
 		if err != nil {
