@@ -53,6 +53,7 @@ func (d *kindDecl) decode(ctx context.Context, sys *actor.System, stored []byte,
 	if err != nil {
 		return l, typed.Failed(fmt.Errorf("decode the stored state: %w", err))
 	}
+	reader.bindRefs(sys, into)
 	l.unknown, failure = unknown, reader.admit(ctx, sys, unknown.Mismatch())
 	if failure == nil && reader.convert != nil {
 		reader.convert(into, state)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"sync"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 )
@@ -51,5 +53,17 @@ func decodeEntry[V any](t *tables.Tables, e *gossipstore.Entry) (V, error) {
 		var zero V
 		return zero, fmt.Errorf("%w: key %q of %s: %w", ErrDecode, e.Key, e.Table, err)
 	}
+	if err := bindRefs(t, &v); err != nil { // the rest of the value stays readable, as after a restore into another cluster
+		t.Log.Warn("stored ref is unusable in this cluster", "table", e.Table, "key", e.Key, "error", err)
+	}
 	return v, nil
+}
+
+// bindRefs makes the refs usable that an unmarshaler has put into *v.
+func bindRefs[V any](t *tables.Tables, v *V) error {
+	switch any(*v).(type) {
+	case string, []byte, proto.Message:
+		return nil
+	}
+	return t.Node.System().BindRefs(v)
 }

@@ -13,8 +13,8 @@ import (
 
 // Map is a map with string keys that is replicated to every node. V may be a protobuf message, a
 // string, a []byte, or any type that encoding/json can encode and decode. Only the exported fields
-// of a struct are replicated. A value with an actor.Ref is refused, unless the ref is inside a type with its
-// own marshaler; such a ref acts like the zero Ref when it is read.
+// of a struct are replicated. A value with an actor.Ref is refused, because the ref does not outlive its
+// actor, unless the ref is inside a type with its own marshaler.
 type Map[V any] struct {
 	table string
 	merge func(a, b V) V
@@ -51,6 +51,7 @@ func (m Map[V]) install(t *tables.Tables) error {
 			t.ReportUndecodable(m.table, errB)
 			return a, nil
 		}
+		_, _ = bindRefs(t, &x), bindRefs(t, &y) // readers log a failure
 		return encode(m.merge(x, y))
 	})
 }
@@ -170,7 +171,7 @@ type Change[V any] struct {
 	Value   V    // zero if Deleted
 	Deleted bool // the key was deleted
 	// Lost means that Value was written on this node and later discarded. The node was partitioned
-	// for more than a few minutes, so its writes could not be distinguished from entries that
+	// for over half of the retention, so its writes could not be distinguished from entries that
 	// others had deleted. Write the value again if it is still needed. Deletions are discarded
 	// without such a notice, and the old value reappears.
 	Lost bool

@@ -1,6 +1,7 @@
 package entitytest
 
 import (
+	"cmp"
 	"testing/synctest"
 
 	"github.com/pando-go/pando/clusterd/entity"
@@ -19,7 +20,7 @@ func Emitted[E, S any](k *Kit, event entity.Event[E, S], id string) (all []E) {
 			continue
 		}
 		var value E
-		if err := values.Decode(e.Data, &value); err != nil {
+		if err := cmp.Or(values.Decode(e.Data, &value), k.System().BindRefs(&value)); err != nil {
 			k.Fatal(err)
 		}
 		all = append(all, value)

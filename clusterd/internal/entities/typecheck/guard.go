@@ -55,6 +55,9 @@ func Of(sys *actor.System) *Guard {
 	})
 }
 
+// Log returns the throttled log for findings about values.
+func (g *Guard) Log() *slog.Logger { return g.log }
+
 // Conflict yields the reason once the host finds stored values that its program cannot read, even if the node
 // ignores such findings. It is meant for one receiver.
 func (g *Guard) Conflict() <-chan string { return g.conflict }
