@@ -330,6 +330,7 @@ func TestOnlyDoubtfulValuesNeedRecordedFields(t *testing.T) {
 		}
 		s.deployTypes(newer.handlers, "")
 		s.must(newer.store.Call(s.soon(), s, "a", "state"))
+		s.cfg.IgnoreMissingTypes = true // or nothing is written without the record
 		s.restart(0, older.handlers...)
 		setAvailable(false)
 		s.wantPart("not ready", s.missingTypes(), "")

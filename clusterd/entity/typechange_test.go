@@ -56,9 +56,11 @@ func TestValuesOfUnavailableShardAreCheckedWhenItReturns(t *testing.T) {
 	onShard(t, func(s *shard) {
 		s.must(newCell[wide]().write(s, wide{1, 2}))
 		s.wantPart("the first program", s.missingTypes(), "")
-		s.restart(0, newCell[int]().handlers...)
+		changed := newCell[int]()
+		s.restart(0, changed.handlers...)
 		s.interceptValues(false)
-		s.wantPart("before the shard is available", s.missingTypes(), "")
+		s.wantPart("before the shard is available", s.missingTypes(), "cell cannot be checked")
+		s.want(changed.set.Call(s.soon(), s, "b", 1), retryable, "cell cannot be checked")
 		s.interceptValues(true)
 		s.wantPart("once it is", s.missingTypes(), wideToInt)
 		s.interceptValues(false)
@@ -201,18 +203,25 @@ func TestRefusedProgramContinuesOnceOldValuesArePurged(t *testing.T) {
 	}
 }
 
-func TestWritesDoNotDependOnRecordedTypes(t *testing.T) {
+func TestWritesResumeWithRecordedTypes(t *testing.T) {
 	onShard(t, func(s *shard) {
 		d := newDepot("item", 7)
 		d.leaveWork(s)
 		s.restartWith(func(b *backend) {
 			b.intercept = func(m message) bool { return m.kind == typecheck.CatalogKind }
 		}, d.handlers...)
-		advance(35 * time.Second)
-		d.wantCount(s, 1)
-		s.rt.CheckStoredNames()
-		advance(5 * time.Second) // a node waits only once
+		advance(10 * time.Minute)
+		d.wantCount(s, 0)
+		s.wantPart("not ready", s.rt.Waiting(), "cannot be checked while shards are unavailable")
+		select {
+		case reason := <-typecheck.Of(s.System()).Conflict():
+			s.Errorf("got the conflict %q, which stops a development node", reason)
+		default:
+		}
+		s.set(func() { s.intercept = nil })
+		advance(5 * time.Second)
 		s.wantPart("not ready", s.rt.Waiting(), "")
+		d.wantCount(s, 1)
 	})
 }
 
@@ -399,5 +408,18 @@ func TestDroppedProjectionOfRefusedProgramReleasesOldEvents(t *testing.T) {
 		s.wantPart("while the projection waits", s.missingTypes(), "from int64 to string")
 		s.must(entity.NewProjection("all").Drop(s.Context(), s))
 		s.wantPart("not ready", s.missingTypes(), "")
+	})
+}
+
+func TestRenameWaitsForTheShardsThatMayStoreTheField(t *testing.T) {
+	onShard(t, func(s *shard) {
+		old, renamed := newCell[struct{ Cents int }](), newCell[struct{ Amount int }]()
+		s.deployTypes(old.handlers, "")
+		s.must(old.set.Call(s.soon(), s, "a", struct{ Cents int }{1}))
+		s.restartWith(func(b *backend) {
+			b.intercept = func(m message) bool { return m.kind == typed.ShardKind }
+		}, renamed.handlers...)
+		s.wantPart("not ready", s.missingTypes(), "cell cannot be checked")
+		s.want(renamed.set.Call(s.soon(), s, "b", struct{ Amount int }{1}), retryable, "cell cannot be checked")
 	})
 }

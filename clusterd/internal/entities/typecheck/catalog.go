@@ -25,9 +25,6 @@ const (
 
 	catalogVersion = 1
 	catalogTimeout = 3 * time.Second
-	// startTimeout outlasts the elections after a crash of all nodes. Writes then go ahead without the catalog, so
-	// that a lost shard does not stop the others.
-	startTimeout = 30 * time.Second
 )
 
 type recordRequest struct {
@@ -98,7 +95,7 @@ func marshal[T recordRequest | shape.Catalog | []*shape.Problem](v T) []byte {
 
 // record adds the subjects of a kind to its catalog.
 func (g *Guard) record(ctx context.Context, kind string, request recordRequest) (problems []*shape.Problem, err error) {
-	outcome := g.call(ctx, catalogTimeout, typed.Request{ID: kind, Method: recordMethod, Data: marshal(request)})
+	outcome := g.call(ctx, typed.Request{ID: kind, Method: recordMethod, Data: marshal(request)})
 	if outcome.Status != durablepb.Outcome_OK {
 		return nil, errors.New(outcome.Text)
 	}
@@ -111,11 +108,7 @@ func (g *Guard) record(ctx context.Context, kind string, request recordRequest) 
 // read returns the catalog of a kind, which is empty if the cluster records none. If its shard is
 // unavailable, an earlier copy will do.
 func (g *Guard) read(ctx context.Context, kind string) (shape.Catalog, error) {
-	return g.readWithin(ctx, catalogTimeout, kind)
-}
-
-func (g *Guard) readWithin(ctx context.Context, timeout time.Duration, kind string) (shape.Catalog, error) {
-	outcome := g.call(ctx, timeout, typed.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
+	outcome := g.call(ctx, typed.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
 	catalog, err := decodeCatalog(outcome.Result)
 	if outcome.Status != durablepb.Outcome_OK {
 		err = errors.New(outcome.Text)
@@ -130,8 +123,8 @@ func (g *Guard) readWithin(ctx context.Context, timeout time.Duration, kind stri
 	return g.catalogs[kind], nil
 }
 
-func (g *Guard) call(ctx context.Context, timeout time.Duration, r typed.Request) *durablepb.Outcome {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
+func (g *Guard) call(ctx context.Context, r typed.Request) *durablepb.Outcome {
+	ctx, cancel := context.WithTimeout(ctx, catalogTimeout)
 	defer cancel()
 	r.Kind = CatalogKind
 	return typed.CallerOf(g.sys).Call(ctx, r)

@@ -15,8 +15,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
-// recheckInterval is the pause between two rounds of the check.
-const recheckInterval = 10 * time.Second
+// The pauses between two rounds of the check.
+const (
+	recheckInterval = 10 * time.Second
+	outageInterval  = time.Second // while only unavailable shards keep the node from writing
+)
 
 // Config describes a node and its program.
 type Config struct {
@@ -126,7 +129,11 @@ func (c *Checker) compare() {
 
 func (c *Checker) runRounds() {
 	for c.ctx.Err() == nil && c.runRound() != verdict.Stop {
-		_ = wait.For(c.ctx, recheckInterval)
+		pause := recheckInterval
+		if v := c.Verdict(); !v.MayWrite() && !v.Conflicts.Confirmed() {
+			pause = outageInterval
+		}
+		_ = wait.For(c.ctx, pause)
 	}
 }
 

@@ -3,7 +3,8 @@
 //
 // The [Checker] of each starting host records the shapes of its types in a catalog, which is the state of a
 // built-in entity, and learns whether they conflict with those of earlier programs. If they do, it reads the
-// stored values of those types. While one of them confirms the conflict, the node is not ready and does not write.
+// stored values of those types. While one of them confirms the conflict, or the catalog or values are unavailable, the
+// node is not ready and does not write.
 //
 // Values carry no description of their type. Only a value with an unknown field makes its reader's [Guard] consult
 // the catalog, so other values cost nothing, and do not depend on the catalog's shard.

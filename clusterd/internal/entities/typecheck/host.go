@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -29,7 +28,6 @@ type host struct {
 	subjects    map[*shape.Subject]bool
 	taskResults map[*shape.Subject]bool // the results that are stored
 	alerts      alerts
-	firstRead   func() time.Time // when awaitCatalog was first called
 
 	pending []*pendingKind
 }
@@ -47,9 +45,9 @@ type pendingKind struct {
 func newHost(sys *actor.System, backend Backend, shards int, kinds map[string]*typed.Kind) *host {
 	h := &host{guard: Of(sys), backend: backend, shards: shards, subjects: map[*shape.Subject]bool{}, taskResults: map[*shape.Subject]bool{}}
 	h.alerts.latest = map[*shape.Subject]judgment{}
-	h.firstRead = sync.OnceValue(time.Now)
 	for _, k := range kinds { // order: kinds are independent
 		pending := &pendingKind{name: typed.DeclaredName(k.Name)}
+		pending.conflicts.Unchecked = []string{pending.name}
 		for _, s := range k.Subjects {
 			h.subjects[s], h.taskResults[s] = true, s.Role == shape.Result && k.Methods[s.Names[0]].Task != nil
 			if names := StoredNames(k, s); len(names) > 0 || !s.Shape.Empty() {
@@ -89,20 +87,21 @@ func (h *host) Record(ctx context.Context, stored storedNames) (conflicts verdic
 		conflicts.Indexes = append(conflicts.Indexes, k.conflicts.Indexes...)
 		conflicts.Renamed = append(conflicts.Renamed, k.conflicts.Renamed...)
 		conflicts.Changed = append(conflicts.Changed, k.conflicts.Changed...)
+		conflicts.Unchecked = append(conflicts.Unchecked, k.conflicts.Unchecked...)
 	}
 	slices.Sort(conflicts.Renamed)
 	slices.Sort(conflicts.Changed)
-	if reason := conflicts.Reason(); reason != "" && ctx.Err() == nil {
+	slices.Sort(conflicts.Unchecked)
+	if conflicts.Confirmed() && ctx.Err() == nil {
 		select {
-		case h.guard.conflict <- reason:
+		case h.guard.conflict <- conflicts.Reason():
 		default:
 		}
 	}
 	return conflicts, len(h.pending) == 0
 }
 
-// MayConflict reports whether Record may find a conflict. It reads no stored values, and skips
-// the kinds whose catalog is unavailable.
+// MayConflict reports whether Record may find a conflict. It reads no stored values.
 func (h *host) MayConflict(ctx context.Context) bool {
 	byKind := map[string][]*shape.Subject{}
 	for s := range h.subjects { // order: into a map
@@ -112,8 +111,8 @@ func (h *host) MayConflict(ctx context.Context) bool {
 	var calls sync.WaitGroup
 	for kind, subjects := range byKind { // order: kinds are independent
 		calls.Go(func() {
-			catalog, _ := h.awaitCatalog(ctx, kind)
-			if slices.ContainsFunc(subjects, catalog.MayConflict) {
+			catalog, err := h.guard.read(ctx, kind)
+			if err != nil || slices.ContainsFunc(subjects, catalog.MayConflict) {
 				found.Store(true)
 			}
 		})
@@ -122,14 +121,9 @@ func (h *host) MayConflict(ctx context.Context) bool {
 	return found.Load()
 }
 
-// awaitCatalog reads a catalog for which writes wait. All calls share one startTimeout.
-func (h *host) awaitCatalog(ctx context.Context, kind string) (shape.Catalog, error) {
-	return h.guard.readWithin(ctx, max(catalogTimeout, startTimeout-time.Since(h.firstRead())), kind)
-}
-
 // recordKind updates the conflicts of a kind. If the catalog is unavailable, they stay as they are.
 func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedNames) error {
-	catalog, err := h.awaitCatalog(ctx, k.name)
+	catalog, err := h.guard.read(ctx, k.name)
 	if err != nil {
 		return err
 	}
@@ -141,6 +135,8 @@ func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedName
 		p, passed := r.checkTypes(ctx, catalog, stored)
 		if p != nil {
 			conflicts.Changed = append(conflicts.Changed, p.Error())
+		} else if !passed {
+			conflicts.Unchecked = []string{k.name}
 		}
 		if p != nil && r.change.Compatibility == shape.ReadsNone && typed.IsGroupsKind(k.name) {
 			conflicts.Indexes = append(conflicts.Indexes, k.name)
@@ -163,6 +159,8 @@ func (h *host) recordKind(ctx context.Context, k *pendingKind, stored storedName
 			h.guard.log.Warn("entity type has lost and gained fields, but no stored value has them", "error", p)
 		case upgrading || k.reviews[i].isStored(stored):
 			conflicts.Renamed, done = append(conflicts.Renamed, p.Error()), false
+		case !stored.Complete && len(k.reviews[i].names) > 0:
+			conflicts.Unchecked, done = []string{k.name}, false
 		default:
 			done = false
 		}

@@ -11,6 +11,8 @@
 //	Matched                      Undecided      Allowed
 //	Reviewed, with conflicts     any            Refused
 //	Reviewed, without conflicts  any            Allowed
+//
+// A check that unavailable shards keep from ending counts as a conflict.
 package verdict
 
 import (
@@ -35,10 +37,23 @@ type Conflicts struct {
 	Changed []string // types that do not decode stored values
 	// Indexes holds the kinds of the indexes among Changed whose rows no earlier program could decode.
 	Indexes []string
+	// Unchecked holds the kinds that may have conflicts, but whose check needs an unavailable shard.
+	Unchecked []string
 }
 
+// Confirmed reports whether a conflict is known to exist.
+func (c Conflicts) Confirmed() bool { return len(c.Changed)+len(c.Renamed) > 0 }
+
 // Reason joins the conflicts. It is empty if there are none.
-func (c Conflicts) Reason() string { return strings.Join(slices.Concat(c.Changed, c.Renamed), "; ") }
+func (c Conflicts) Reason() string { return strings.Join(c.reasons(), "; ") }
+
+func (c Conflicts) reasons() []string {
+	all := slices.Concat(c.Changed, c.Renamed)
+	if len(c.Unchecked) > 0 {
+		all = append(all, "the stored types of "+strings.Join(c.Unchecked, ", ")+" cannot be checked while shards are unavailable")
+	}
+	return all
+}
 
 // Verdict is what a node knows so far.
 type Verdict struct {
@@ -131,7 +146,7 @@ func (c *Check) Reviewed(conflicts Conflicts, recorded bool) Next {
 }
 
 func (c *Check) judge(conflicts Conflicts) Verdict {
-	reasons := slices.Concat(conflicts.Changed, conflicts.Renamed)
+	reasons := conflicts.reasons()
 	if len(c.missing) > 0 && !c.cfg.IgnoreMissing {
 		reasons = append(reasons, "this program lacks stored entity types: "+strings.Join(c.missing, ", "), c.cfg.MissingRemedy)
 	}

@@ -15,7 +15,7 @@ type input struct {
 
 func allInputs() []input {
 	all := []input{{matched: true}}
-	for _, conflicts := range []Conflicts{{}, {Changed: []string{"changed"}}, {Renamed: []string{"renamed"}}} {
+	for _, conflicts := range []Conflicts{{}, {Changed: []string{"changed"}}, {Renamed: []string{"renamed"}}, {Unchecked: []string{"kind"}}} {
 		for bits := range 8 {
 			all = append(all, input{unknown: bits&1 != 0, complete: bits&2 != 0, recorded: bits&4 != 0, conflicts: conflicts})
 		}
