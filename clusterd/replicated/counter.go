@@ -10,12 +10,11 @@ import (
 )
 
 // Counter is an integer to which all nodes can add concurrently. Each node process adds to its own
-// partial sum. The oldest node that uses the counter merges the partial sums of former processes
-// after half an hour; until then they accumulate.
+// partial sum, of about 150 bytes. The oldest node that uses the counter merges the partial sums of
+// former processes once it has run for three times the retention: see the package documentation.
 //
-// As a result, a node that is partitioned for more than half an hour may lose the additions it made
-// during that time, and logs the loss. Directly after another long partition, this can happen after
-// 20 minutes.
+// A node that is partitioned for more than twice the retention may lose the additions it made during
+// that time, and logs the loss.
 type Counter struct{ table string }
 
 // NewCounter returns the counter with the given name.
@@ -145,19 +144,19 @@ type sum struct {
 
 func newSum(table string) (*sum, *tables.Watcher) {
 	s := &sum{table: table, parts: map[string]part{}}
-	return s, &tables.Watcher{Changed: s.handleChange, Lost: s.handleLost, Compact: s.takeOver}
+	return s, &tables.Watcher{Changed: s.handleChange, Lost: s.handleLost, Compact: s.takeOver, Garbage: s.garbage}
 }
 
 // handleLost restores a part that this node discarded after a long partition. It writes the whole
 // number under the same key, since members may hold any earlier value. Parts that this node had taken
 // over still count on the other members.
 func (s *sum) handleLost(m *gossipstore.Machine, l gossipstore.WriteLost) []gossipstore.Write {
-	e, periods := l.Entry, takeOverPeriods
+	e, steps := l.Entry, takeOverSteps
 	if e.Key == listKey(uidOf(e.Key)) {
 		return nil
 	}
 	if e.Stamp.Node != uidOf(e.Key) { // it was brought back before, perhaps when the first step was made
-		periods--
+		steps--
 	}
 	row, held := m.Get(s.table, e.Key)
 	switch _, listed := s.takenOver[e.Key]; {
@@ -165,7 +164,7 @@ func (s *sum) handleLost(m *gossipstore.Machine, l gossipstore.WriteLost) []goss
 		return nil
 	case listed:
 		return s.writeRemainder(m, e)
-	case !held && l.GracePeriods >= periods: // they may have added it to another part
+	case !held && l.Steps >= steps: // they may have added it to another part
 		return nil
 	}
 	return []gossipstore.Write{{Table: s.table, Key: e.Key, Value: e.Value}}

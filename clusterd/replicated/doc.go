@@ -17,6 +17,16 @@
 // presence, limits, small caches. State that needs a single writer belongs in an entity, and in a
 // durable one if it must survive every crash.
 //
+// # Retention
+//
+// The cluster remembers a deletion for ten days. A node that is partitioned or down for up to half of that
+// retention merges its changes when it returns, provided that the member it asks has run since it left.
+// Otherwise it replaces its data with the cluster's: see [Change].
+//
+// A deletion takes 112 bytes and its key on every node. The retention shrinks, to no less than ten minutes,
+// as far as needed to keep the deletions within 32 MiB. It also does so while the partial sums that former
+// processes have left in counters exceed that size, until half of them are merged.
+//
 // # Concurrency
 //
 // Everything may be used from any goroutine.

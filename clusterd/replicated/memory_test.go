@@ -94,7 +94,7 @@ func TestTombstonesOfANodeAlone(t *testing.T) {
 	alone := func(int) clusterd.Config {
 		return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{replicated.Host()}}
 	}
-	clustertest.Run(t, 1, alone, func(k *clustertest.Kit) {
+	clustertest.Run(t, 1, crowded(alone), func(k *clustertest.Kit) {
 		m := names.At(k.Node(1))
 		for i := range 60 {
 			must(k, m.Set(fmt.Sprint(i), "value"))
@@ -120,7 +120,7 @@ func TestValuesThatWereReadAreFreed(t *testing.T) {
 		cut bool
 	}{"map": {limits, false}, "merged": {highest, false}, "cut": {limits, true}} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 3, cfg, func(k *clustertest.Kit) {
+			clustertest.Run(t, 3, crowded(cfg), func(k *clustertest.Kit) {
 				healthy(k, 3)
 				m := c.of.At(k.Node(3))
 				must(k, m.SetAt(k.T.Context(), replicated.All, "key", wrapperspb.Int64(1)))
@@ -128,7 +128,7 @@ func TestValuesThatWereReadAreFreed(t *testing.T) {
 				read := weak.Make(v)
 				if c.cut {
 					k.Split([]int{1, 2}, []int{3})
-					time.Sleep(6 * time.Minute)
+					time.Sleep(12 * time.Minute)
 					k.HealAll()
 					k.Settle()
 					healthy(k, 3)

@@ -355,10 +355,10 @@ func TestFullRestart(t *testing.T) {
 	})
 }
 
-// TestLongPartitionReportsLostWrites: who was cut off for more than five minutes takes over what the others have,
-// where nothing deleted returns, and is handed what only it had. What it counted counts.
+// TestLongPartitionReportsLostWrites: a node that was cut off for longer than the retention copies the others' data,
+// where nothing deleted returns, and reports what only it had. Its increments count.
 func TestLongPartitionReportsLostWrites(t *testing.T) {
-	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, crowded(hosts), func(k *clustertest.Kit) {
 		k.Settle()
 		get := func(n *clusterd.Node) string {
 			_, old := names.At(n).Get("deleted")
@@ -376,7 +376,7 @@ func TestLongPartitionReportsLostWrites(t *testing.T) {
 		must(k, names.At(k.Node(1)).Set("k", "new"))
 		must(k, names.At(k.Node(3)).Set("own", "mine"))
 		must(k, hits.At(k.Node(3)).Add(5))
-		time.Sleep(6 * time.Minute)
+		time.Sleep(12 * time.Minute)
 		lost := make(chan string, 1)
 		go func() {
 			for ch := range names.At(k.Node(3)).Changes(k.T.Context()) {
@@ -407,12 +407,12 @@ func TestLongPartitionReportsLostWrites(t *testing.T) {
 // TestFirstCountInALongCut: what a node counts while it is cut off counts also if the others
 // have never heard it count.
 func TestFirstCountInALongCut(t *testing.T) {
-	clustertest.Run(t, 3, hosts, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, crowded(hosts), func(k *clustertest.Kit) {
 		k.Settle()
 		time.Sleep(5 * time.Second)
 		k.Split([]int{1, 2}, []int{3})
 		must(k, hits.At(k.Node(3)).Add(5))
-		time.Sleep(6 * time.Minute)
+		time.Sleep(12 * time.Minute)
 		k.HealAll()
 		everywhere(k, "5", func(n *clusterd.Node) string { return fmt.Sprint(hits.At(n).Value()) }, 1, 2, 3)
 	})

@@ -16,7 +16,7 @@ func TestRetiredNodeReturns(t *testing.T) {
 	longtest.Only(t)
 	for name, crash := range map[string]bool{"stopped": false, "crashed": true} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 3, storedIn([]*store.Memory{{}, {}, {}}), func(k *clustertest.Kit) {
+			clustertest.Run(t, 3, crowded(storedIn([]*store.Memory{{}, {}, {}})), func(k *clustertest.Kit) {
 				n := k.Node(3)
 				for range 100 {
 					time.Sleep(100 * time.Millisecond)

@@ -50,7 +50,7 @@ func TestSeedStartsLongBeforeTheOthers(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			stores := []*store.Memory{{}, {}, {}}
-			clustertest.Run(t, 3, storedIn(stores), func(k *clustertest.Kit) {
+			clustertest.Run(t, 3, crowded(storedIn(stores)), func(k *clustertest.Kit) {
 				n := k.Node(1)
 				must(k, errors.Join(names.At(n).Set("deleted", "old"), names.At(n).Set("changed", "old"), names.At(n).Set("same", "old")))
 				must(k, errors.Join(carts.At(n).Set("ada", []string{"apple"}), online.At(n).Add("ada"), hits.At(n).Add(100)))
@@ -83,16 +83,19 @@ func TestSeedStartsLongBeforeTheOthers(t *testing.T) {
 
 // TestLateStoreRestoresNoDeletedKey: the seed has deleted the key and purged its tombstone.
 func TestLateStoreRestoresNoDeletedKey(t *testing.T) {
-	clustertest.Run(t, 2, storedIn([]*store.Memory{{}, {}}), func(k *clustertest.Kit) {
+	clustertest.Run(t, 2, crowded(storedIn([]*store.Memory{{}, {}})), func(k *clustertest.Kit) {
 		must(k, names.At(k.Node(2)).Set("key", "value"))
 		time.Sleep(5 * time.Second)
 		k.Kill(1)
 		k.Kill(2)
 		k.Restart(1)
 		must(k, names.At(k.Node(1)).Delete("key"))
-		time.Sleep(11 * time.Minute)
-		must(k, names.At(k.Node(1)).Set("other", "value"))
+		for range 15 { // a lone node purges only while it is in use
+			time.Sleep(time.Minute)
+			must(k, names.At(k.Node(1)).Set("other", "value"))
+		}
 		time.Sleep(time.Second)
+		wantKeys(k, 1, 1)
 		k.Restart(2)
 		wantData(k, "map[other:value] 0  ", 1, 2)
 	})

@@ -43,7 +43,7 @@ func TestRestartFromTheWorstStore(t *testing.T) {
 			all := func(n *clusterd.Node) string {
 				return fmt.Sprint(maps.Collect(names.At(n).All()), hits.At(n).Value(), " ", elements(n), " ", cartOf("ada")(n))
 			}
-			clustertest.Run(t, 3, stored, func(k *clustertest.Kit) {
+			clustertest.Run(t, 3, crowded(stored), func(k *clustertest.Kit) {
 				for _, key := range []string{"deleted", "changed", "same", "late"} {
 					must(k, names.At(k.Node(1)).SetAt(k.T.Context(), replicated.All, key, "old"))
 				}
@@ -105,7 +105,7 @@ func TestEndWithAFullDisk(t *testing.T) {
 		}
 		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(next))}}
 	}
-	clustertest.Run(t, 3, stored, func(k *clustertest.Kit) {
+	clustertest.Run(t, 3, crowded(stored), func(k *clustertest.Kit) {
 		time.Sleep(5 * time.Second)
 		must(k, names.At(k.Node(1)).Set("key", "too much"))
 		time.Sleep(11 * time.Minute)
@@ -137,9 +137,9 @@ func TestLateStore(t *testing.T) {
 			var told atomic.Bool
 			log := slog.New(hook(func(message string) { told.CompareAndSwap(false, strings.Contains(message, "stored replicated data ")) }))
 			stores := []*store.Memory{{}, {}}
-			clustertest.Run(t, 2, func(i int) clusterd.Config {
+			clustertest.Run(t, 2, crowded(func(i int) clusterd.Config {
 				return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
-			}, func(k *clustertest.Kit) {
+			}), func(k *clustertest.Kit) {
 				must(k, names.At(k.Node(1)).Set("key", "value"))
 				time.Sleep(time.Minute)
 				if k.Kill(1); c.delete {
@@ -170,9 +170,9 @@ func TestOutdatedStore(t *testing.T) {
 			t.Errorf("got %q", message)
 		}
 	})), []*store.Memory{{}, {}}
-	clustertest.Run(t, 2, func(i int) clusterd.Config {
+	clustertest.Run(t, 2, crowded(func(i int) clusterd.Config {
 		return clusterd.Config{Logger: log, Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}}
-	}, func(k *clustertest.Kit) {
+	}), func(k *clustertest.Kit) {
 		m := names.At(k.Node(1))
 		must(k, errors.Join(m.Set("changed", "old"), m.Set("deleted", "old")))
 		time.Sleep(time.Minute)
@@ -218,9 +218,9 @@ func TestFullStoreForgetsKeysThatCameAndWent(t *testing.T) {
 	var waiting atomic.Int64
 	s := &store.Memory{Limit: 1000, Fault: func(ops []store.Op, _ bool) error { waiting.Store(int64(len(ops))); return nil }}
 	stores := []*store.Memory{s, {}} // a lone node purges only once an hour
-	clustertest.Run(t, 2, func(i int) clusterd.Config {
+	clustertest.Run(t, 2, crowded(func(i int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(stores[i-1]))}, Logger: slog.New(slog.DiscardHandler)}
-	}, func(k *clustertest.Kit) {
+	}), func(k *clustertest.Kit) {
 		m := names.At(k.Node(1))
 		time.Sleep(time.Second) // until the empty tables are stored
 		must(k, m.Set("large", strings.Repeat("x", 1000)))
@@ -238,9 +238,9 @@ func TestFullStoreForgetsKeysThatCameAndWent(t *testing.T) {
 func TestCounterAfterACutAndARestart(t *testing.T) {
 	longtest.OrRace(t)
 	var stores [4]store.Memory
-	clustertest.Run(t, 3, func(i int) clusterd.Config {
+	clustertest.Run(t, 3, crowded(func(i int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{replicated.Host(replicated.StoredIn(&stores[i]))}}
-	}, func(k *clustertest.Kit) {
+	}), func(k *clustertest.Kit) {
 		time.Sleep(6 * time.Minute)
 		k.Split([]int{1, 2}, []int{3})
 		time.Sleep(7 * time.Minute)

@@ -7,9 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 )
 
-// takeOverPeriods is how many times gossipstore.Config.GCGrace pass at least until no row names the part of a
-// former member: once before each step of [sum.takeOver].
-const takeOverPeriods = 3
+// takeOverSteps is how many steps of [sum.takeOver] it takes until no row names the part of a former member.
+const takeOverSteps = 3
 
 // maxListed is how many parts are taken over at a time, so that their list fits into a value.
 const maxListed = 10_000
@@ -92,17 +91,28 @@ const takeOverThreshold = 32
 // joinForTakeOver gives a node that only reads a zero part, so that it can take over. The writers may
 // all stop before they have done so.
 func (s *sum) joinForTakeOver(m *gossipstore.Machine) []gossipstore.Write {
-	former := 0
-	for key, p := range s.parts { // order: a sum
-		if !m.IsMember(uidOf(key)) {
-			former += 1 + len(p.takenOver)
-		}
-	}
-	if former < takeOverThreshold || !s.isOldest(m, m.Self()) {
+	if s.formerParts(m) < takeOverThreshold || !s.isOldest(m, m.Self()) {
 		return nil
 	}
 	return []gossipstore.Write{{Table: s.table, Key: partKey(m.Self()), Value: part{}.encode()}}
 }
+
+// formerParts counts the rows of former members, and the parts that they list.
+func (s *sum) formerParts(m *gossipstore.Machine) (n int) {
+	for key, p := range s.parts { // order: a sum
+		if !m.IsMember(uidOf(key)) {
+			n += 1 + len(p.takenOver)
+		}
+	}
+	return n
+}
+
+// partBytes is the approximate size of a part.
+const partBytes = 150
+
+// garbage returns the size of the parts that wait for a takeover. Where no process runs for as long as tombstones
+// stay, they would accumulate forever.
+func (s *sum) garbage(m *gossipstore.Machine) int { return partBytes * s.formerParts(m) }
 
 // isOldest reports whether no member that is older than this node counts.
 func (s *sum) isOldest(m *gossipstore.Machine, self uint64) bool {

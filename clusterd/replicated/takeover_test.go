@@ -54,7 +54,7 @@ func (c *counters) start(i int) {
 func (c *counters) newNode(i int) *counterNode {
 	c.uid++
 	n := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n" + strconv.Itoa(i), UID: c.uid}}
-	n.machine = gossipstore.New(gossipstore.Config{Self: n.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
+	n.machine = gossipstore.New(gossipstore.Config{Self: n.self, Rand: c.rng, GCGrace: c.keep, Retention: c.keep, PullInterval: 100 * time.Millisecond})
 	n.sum, _ = newSum(counterTable)
 	return n
 }
@@ -420,7 +420,7 @@ func TestNewMemberIsNotTakenOver(t *testing.T) {
 	c.compact(time.Minute, func() {})
 	oldest := c.nodes[0]
 	fresh := &counterNode{keys: map[string]bool{}, self: member.Node{Address: "n3", UID: 100}}
-	fresh.machine = gossipstore.New(gossipstore.Config{Self: fresh.self, Rand: c.rng, GCGrace: c.keep, PullInterval: 100 * time.Millisecond})
+	fresh.machine = gossipstore.New(gossipstore.Config{Self: fresh.self, Rand: c.rng, GCGrace: c.keep, Retention: c.keep, PullInterval: 100 * time.Millisecond})
 	fresh.sum, _ = newSum(counterTable)
 	c.nodes = append(c.nodes, fresh)
 	c.view = gossipstore.View{Number: c.view.Number + 1, Members: append(slices.Clone(c.view.Members), fresh.self)}

@@ -11,11 +11,13 @@ import (
 // its entries, so two trees can find their differences by descending into the parts whose sums differ. A
 // part that grows too large is split into sixteen, so the depth follows the number of entries.
 type hashTree struct {
-	root       part
-	bytes      int
-	tombstones pqueue.Queue[*Entry] // the oldest first
-	owned      map[string]int       // the number of owned entries, by table
-	unstored   *Unstored            // the changes that are not stored yet; nil without a store
+	root            part
+	bytes           int
+	tombstones      pqueue.Queue[*Entry] // the oldest first, without those of owned rows
+	tombstoneBytes  int                  // their size
+	ownedTombstones pqueue.Queue[*Entry]
+	owned           map[string]int // the number of owned entries, by table
+	unstored        *Unstored      // the changes that are not stored yet; nil without a store
 }
 
 // part is the subtree for one prefix of key hashes.
@@ -103,12 +105,17 @@ func (t *hashTree) replace(old, e *Entry) {
 // count updates the size and the indexes for an added (n = 1) or removed (n = -1) entry.
 func (t *hashTree) count(e *Entry, n int) {
 	t.bytes += n * e.Size()
+	queue := &t.tombstones
+	if e.Owned {
+		queue = &t.ownedTombstones
+	}
 	if e.Deleted && n > 0 {
-		t.tombstones.Set(e)
+		queue.Set(e)
 	} else {
-		t.tombstones.Remove(e)
+		queue.Remove(e)
 	}
 	if !e.Owned {
+		t.tombstoneBytes += n * e.Size() * boolInt(e.Deleted)
 		return
 	}
 	if t.owned == nil {

@@ -126,7 +126,7 @@ func (m *Machine) IsMissingFromHistory(e *Entry) bool {
 }
 
 // pending returns the newest writes that the version vector does not cover yet. Peers need them because
-// a removed member's take GCGrace to be covered, and every process may be replaced in that time.
+// a removed member's are covered only by a purge, and every process may be replaced before that.
 func (h *history) pending() (list []*spreadpb.Writer) {
 	for _, uid := range slices.Sorted(maps.Keys(h.newest)) {
 		if t := h.newest[uid]; t > h.seen[uid] {

@@ -198,7 +198,7 @@ func (m *Machine) emitLost(discarded *hashTree, again map[Name]*Entry) {
 			return
 		}
 		if now := m.tree.get(e.keyHash, e.Table, e.Key); now == nil || now.Stamp != e.Stamp {
-			m.emit(WriteLost{e, int((m.joinedAt - low) / int64(m.cfg.GCGrace))})
+			m.emit(WriteLost{e, 1 + int(max(0, m.purgedUpTo-low)/int64(m.cfg.GCGrace))})
 		}
 	})
 }
@@ -229,7 +229,8 @@ func (m *Machine) discardState() bool {
 		m.join.old, m.join.rejected, old.unstored = &old, m.join.former.Kept, nil
 	}
 	m.history = newHistory()
-	m.tree, m.purgedUpTo, m.inherited, m.marks.stable = hashTree{unstored: m.tree.unstored}, 0, 0, 0
+	m.tree = hashTree{unstored: m.tree.unstored}
+	m.purgedUpTo, m.ownedPurgedUpTo, m.inherited, m.marks.stable = 0, 0, 0, 0
 	if u := m.tree.unstored; u != nil {
 		*u = Unstored{Reset: true, Rows: map[Name]*Entry{}}
 	}
@@ -245,8 +246,8 @@ func (m *Machine) discardState() bool {
 	return had
 }
 
-// mayKeepState reports whether a former member may rejoin with its state. Each side must have seen
-// all tombstones that the other has purged.
+// mayKeepState reports whether a former member may rejoin with all of its state. Each side must have
+// seen all tombstones that the other has purged.
 func (m *Machine) mayKeepState(f *spreadpb.FormerState) bool {
 	since := m.clock.read(m.now) - int64(m.cfg.GCGrace/2)
 	left, known := m.removedAt[f.Uid]

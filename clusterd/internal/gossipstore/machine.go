@@ -18,16 +18,20 @@ import (
 type Config struct {
 	Self member.Node
 	Rand *rand.Rand // required
-	// GCGrace is the minimum lifetime of a tombstone. A removed member may rejoin with its former state
-	// for half that time. 0 = 10 min.
+	// GCGrace is the minimum lifetime of a tombstone, and the lifetime of that of an owned row. 0 = 10 min.
 	GCGrace time.Duration
+	// Retention is the lifetime of the other tombstones, while they take at most RetainedBytes. A removed member
+	// may rejoin with its former state for half of their lifetime. 0 = 10 days.
+	Retention time.Duration
+	// RetainedBytes is the size of those tombstones beyond which the oldest are purged early. 0 = 32 MiB.
+	RetainedBytes int
 	// PullInterval is how often a node compares its tables with another one; 0 = 1 s.
 	PullInterval time.Duration
 	// Merge combines two values that were written as Merged. It must be commutative, associative and
 	// idempotent. If it is nil or returns false, the newer value wins.
 	Merge func(table, a, b string) (string, bool)
-	// MaxBytes is the size of the tables, tombstones included, beyond which local writes fail. Writes
-	// of other members are always accepted. 0 = 1 GiB.
+	// MaxBytes is the size of the tables beyond which local writes fail. It includes the tombstones
+	// that exceed RetainedBytes. Writes of other members are always accepted. 0 = 1 GiB.
 	MaxBytes int
 
 	off rules // the protocol rules that a test disables
@@ -47,30 +51,32 @@ var (
 
 // Machine is the state machine that replicates the tables of one node.
 type Machine struct {
-	cfg            Config
-	now            time.Time
-	clock          clock
-	tree           hashTree
-	purgedUpTo     int64 // tombstones up to this time were purged, after all members had them
-	bootstrappedAt int64 // when the tables were bootstrapped
-	inherited      int64 // the restored store was complete up to this time
-	joinedAt       int64 // when this node finished joining
-	view           View
-	restored       *spreadpb.Checkpoint // the store's checkpoint, until this node finishes joining
-	removedAt      map[uint64]int64     // members that were removed recently, and when
-	formerUIDs     []uint64             // the UIDs that this node has written under before
-	active         map[uint64]bool      // the members that are known to have copied the tables
-	marks          watermarks
-	voters         []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
-	history        history
-	givenUp        bool // see GiveUpState
-	flush          flushes
-	join           join
-	push           push
-	pull           *pull
-	round          int64 // the round of the latest pull
-	rtt            rtt.Estimator
-	out            Ready
+	cfg             Config
+	now             time.Time
+	clock           clock
+	tree            hashTree
+	purgedUpTo      int64 // tombstones up to this time were purged, after all members had them
+	ownedPurgedUpTo int64 // the same for the tombstones of owned rows
+	crowded         bool  // see SetGarbage
+	bootstrappedAt  int64 // when the tables were bootstrapped
+	inherited       int64 // the restored store was complete up to this time
+	joinedAt        int64 // when this node finished joining
+	view            View
+	restored        *spreadpb.Checkpoint // the store's checkpoint, until this node finishes joining
+	removedAt       map[uint64]int64     // members that were removed recently, and when
+	formerUIDs      []uint64             // the UIDs that this node has written under before
+	active          map[uint64]bool      // the members that are known to have copied the tables
+	marks           watermarks
+	voters          []*spreadpb.Voters // the members of earlier views that still count for Most, see levelReached
+	history         history
+	givenUp         bool // see GiveUpState
+	flush           flushes
+	join            join
+	push            push
+	pull            *pull
+	round           int64 // the round of the latest pull
+	rtt             rtt.Estimator
+	out             Ready
 }
 
 // View is the active view of the cluster.
@@ -103,6 +109,8 @@ func (m *Machine) others() []member.Node {
 // New returns a machine without a view. It buffers writes until it has one.
 func New(cfg Config) *Machine {
 	cfg.GCGrace = cmp.Or(cfg.GCGrace, 10*time.Minute)
+	cfg.Retention = cmp.Or(cfg.Retention, 10*24*time.Hour)
+	cfg.RetainedBytes = cmp.Or(cfg.RetainedBytes, 32<<20)
 	cfg.PullInterval = cmp.Or(cfg.PullInterval, time.Second)
 	cfg.MaxBytes = cmp.Or(cfg.MaxBytes, 1<<30)
 	m := &Machine{cfg: cfg, removedAt: map[uint64]int64{}, active: map[uint64]bool{}, history: newHistory(), flush: newFlushes(0)}
@@ -196,11 +204,12 @@ func (m *Machine) Receive(now time.Time, msg *spreadpb.Packet) error {
 	if m.join.ready {
 		m.observe(msg.Time)
 	}
-	if m.join.ready && m.missedPurge(msg.Purged) {
+	if m.join.ready && m.missedPurge(msg) {
 		m.catchUp(peer, msg.Purged)
 	}
 	if m.join.ready {
 		m.purge(msg.Purged)
+		m.purgeOwned(msg.OwnedPurged)
 	}
 	if msg.Time > 0 && !m.active[from] {
 		m.active[from] = true
@@ -272,7 +281,7 @@ func earliest(a, b time.Time) time.Time {
 func (m *Machine) send(to member.Node, b spreadpb.Body) {
 	msg := &spreadpb.Packet{From: m.cfg.Self.UID, To: to.UID, View: m.view.Number, Body: b}
 	if m.join.ready { // before that, these values may come from another cluster
-		msg.Time, msg.Purged = m.clock.read(m.now), m.purgedUpTo
+		msg.Time, msg.Purged, msg.OwnedPurged = m.clock.read(m.now), m.purgedUpTo, m.ownedPurgedUpTo
 	}
 	m.out.Packets = append(m.out.Packets, Packet{to, msg})
 }

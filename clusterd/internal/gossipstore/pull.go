@@ -13,17 +13,18 @@ import (
 // down, and fetches the missing entries. The peer keeps no state for it. Pulls repair lost pushes,
 // and give a new member its tables.
 type pull struct {
-	peer     member.Node
-	view     uint64   // the view number, or 0 if the exchange spanned several views
-	number   uint64   // the number of the latest request
-	todo     []Prefix // a stack, so that the walk is depth-first and the list stays short
-	inflight []Prefix
-	due      time.Time
-	tries    int
-	first    *spreadpb.PullReply // the first reply, or nil; time and purged come from its packet
-	time     int64
-	purged   int64
-	replies  int
+	peer        member.Node
+	view        uint64   // the view number, or 0 if the exchange spanned several views
+	number      uint64   // the number of the latest request
+	todo        []Prefix // a stack, so that the walk is depth-first and the list stays short
+	inflight    []Prefix
+	due         time.Time
+	tries       int
+	first       *spreadpb.PullReply // the first reply, or nil; the three times come from its packet
+	time        int64
+	purged      int64
+	ownedPurged int64
+	replies     int
 }
 
 const (
@@ -165,6 +166,7 @@ func (m *Machine) handlePull(to member.Node, q *spreadpb.Pull) {
 	}
 	if a.Ready {
 		a.KeepState = q.Former != nil && m.mayKeepState(q.Former)
+		a.KeepUnowned = q.Former != nil && !a.KeepState && m.mayKeepUnowned(q.Former)
 		a.BootstrappedAt, a.LowWatermark = m.bootstrappedAt, m.marks.stable
 		if q.Former != nil && !m.cfg.off.moves {
 			a.Views = append(slices.Clone(m.voters), m.view.voters())
@@ -235,7 +237,7 @@ func (m *Machine) handlePullReply(from member.Node, msg *spreadpb.Packet, a *spr
 		return
 	}
 	if p.first == nil {
-		p.first, p.time, p.purged = a, msg.Time, msg.Purged
+		p.first, p.time, p.purged, p.ownedPurged = a, msg.Time, msg.Purged, msg.OwnedPurged
 		if m.joinFrom(msg, a) { // the answer refers to the discarded state
 			p.todo = []Prefix{{}}
 			m.sendPull()
@@ -279,7 +281,10 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 	}
 	resumed := m.resumeStoredState()
 	merge := m.mustMergeStore(a)
-	if m.join.former.Kept && a.KeepState && !merge {
+	if m.join.former.Kept && (a.KeepState || a.KeepUnowned) && !merge {
+		if a.KeepUnowned && !m.cfg.off.disown { // it may have missed their tombstones
+			m.dropOwnedExcept(View{})
+		}
 		if origin := a.History.GetOrigin(); origin != 0 && origin != m.history.origin {
 			m.history.origin, m.history.mergedAt = origin, max(msg.Time, m.clock.read(m.now))
 		}
@@ -291,7 +296,7 @@ func (m *Machine) joinFrom(msg *spreadpb.Packet, a *spreadpb.PullReply) (gave bo
 		}
 		m.finishJoin()
 		m.join.behind = true
-		return resumed
+		return resumed || a.KeepUnowned
 	}
 	m.setStateAside(m.join.former, merge)
 	if !m.cfg.off.clock {
@@ -335,6 +340,7 @@ func (m *Machine) finishPull(p *pull) {
 	if !m.join.ready {
 		m.bootstrappedAt, m.marks.stable = p.first.BootstrappedAt, p.first.LowWatermark
 		m.purge(p.purged)
+		m.purgeOwned(p.ownedPurged)
 		if s := m.join.stored; s != nil && s.merge {
 			m.mergeStore(s)
 		}

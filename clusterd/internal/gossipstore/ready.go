@@ -33,8 +33,10 @@ type LevelReached struct{ ID uint64 }
 // WriteLost reports a discarded local write that perhaps no other member had. The node was away for so long
 // that its writes cannot be distinguished from entries deleted meanwhile.
 type WriteLost struct {
-	Entry        *Entry
-	GracePeriods int // the time since this node's low watermark, in multiples of Config.GCGrace
+	Entry *Entry
+	// Steps bounds how many writes others may have made since this node's low watermark, if each has waited for the
+	// one before to be stable.
+	Steps int
 }
 
 // StoreDiscarded reports that a node was away from a running cluster for too long to keep its store,

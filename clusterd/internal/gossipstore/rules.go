@@ -6,7 +6,9 @@ type rules struct {
 	refuse     bool // an unknown entry older than purgedUpTo counts as deleted
 	confirmed  bool // tombstones stay until all members have had them
 	keep       bool // tombstones stay for at least GCGrace, for members that rejoin
-	welcome    bool // a former member keeps its state only if it was away for less than half of GCGrace
+	halfway    bool // an early purge stops halfway between what all members have purged and the low watermark
+	welcome    bool // a former member keeps all of its state only if it was away for less than half of GCGrace
+	disown     bool // a former member that was away for longer drops the owned rows
 	copyFirst  bool // a new member copies a whole tree before it takes part
 	clock      bool // a joining node adopts the cluster's time
 	generation bool // values from before and after a deletion are never merged

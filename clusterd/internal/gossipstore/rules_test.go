@@ -23,6 +23,8 @@ var withoutOne = []struct {
 	{"confirmed", rules{confirmed: true}, random(165), "deleted at"},
 	{"keep", rules{keep: true}, random(121), "deleted at"},
 	{"welcome", rules{welcome: true}, random(122), "deleted at"},
+	{"halfway", rules{halfway: true}, purgeWhileCutOff, "differ"},
+	{"disown", rules{disown: true}, unsubscribeWhileAway, "deleted at"},
 	{"copy first", rules{copyFirst: true}, random(3), "differ"},
 	{"clock", rules{clock: true}, yearAhead, "lost"},
 	{"generation", rules{generation: true}, random(2), "deleted at"},
@@ -46,7 +48,7 @@ func yearAhead(off rules) error {
 	w := newWorld(1, 5, off)
 	w.keep = 30 * time.Second // half of it must cover the cut and the lag of the watermarks
 	for _, p := range w.procs {
-		p.m.cfg.GCGrace = w.keep
+		p.m.cfg.GCGrace, p.m.cfg.Retention = w.keep, w.keep
 	}
 	w.play(45 * time.Second)
 	away, fresh := w.procs[0], w.procs[4]

@@ -21,27 +21,29 @@ import (
 // all from one seed. The membership is as the engine promises it: one chain of views,
 // each with most members of the one before, whoever else is cut off.
 type world struct {
-	rng     *rand.Rand
-	now     time.Duration
-	queue   queue
-	order   int
-	procs   []*proc
-	loss    float64
-	drops   func(from *proc, m *spreadpb.Packet) bool // nil = nothing beside loss
-	late    bool                                      // some packets arrive hours late
-	slow    bool                                      // cuts last long
-	levels  bool                                      // some write and read at Most
-	blind   bool                                      // keys are deleted also where they are not held
-	disks   bool                                      // processes keep their tables, and are away for a while when they crash
-	view    View
-	changed time.Duration // when somebody last followed a view
-	unheard map[member.Node]time.Duration
-	uid     uint64
-	off     rules
-	keep    time.Duration
-	killed  map[string]Stamp // by key: the newest tombstone that a member dropped
-	most    []*confirmed     // what most members have had, and somebody still has
-	err     error
+	rng           *rand.Rand
+	now           time.Duration
+	queue         queue
+	order         int
+	procs         []*proc
+	loss          float64
+	drops         func(from *proc, m *spreadpb.Packet) bool // nil = nothing beside loss
+	late          bool                                      // some packets arrive hours late
+	slow          bool                                      // cuts last long
+	levels        bool                                      // some write and read at Most
+	blind         bool                                      // keys are deleted also where they are not held
+	disks         bool                                      // processes keep their tables, and are away for a while when they crash
+	view          View
+	changed       time.Duration // when somebody last followed a view
+	unheard       map[member.Node]time.Duration
+	uid           uint64
+	off           rules
+	keep          time.Duration
+	retention     time.Duration // 0 = keep
+	retainedBytes int
+	killed        map[string]Stamp // by key: the newest tombstone that a member dropped
+	most          []*confirmed     // what most members have had, and somebody still has
+	err           error
 }
 
 type proc struct {
@@ -131,7 +133,7 @@ func (w *world) startByItsClock(p *proc) {
 	p.node = member.Node{Address: "n" + strconv.Itoa(p.i), UID: w.uid}
 	p.dead, p.count, p.lost, p.waits = map[string]Stamp{}, map[string]int{}, 0, map[uint64]func(){}
 	p.wrote = map[string]string{}
-	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), GCGrace: w.keep, Merge: union, off: w.off})
+	p.m = New(Config{Self: p.node, Rand: rand.New(rand.NewPCG(w.rng.Uint64(), 2)), GCGrace: w.keep, Retention: cmp.Or(w.retention, w.keep), RetainedBytes: w.retainedBytes, Merge: union, off: w.off})
 	if w.disks {
 		p.restore()
 	}
@@ -182,7 +184,7 @@ func (p *proc) step(do func(now time.Time)) {
 	w, m := p.w, p.m
 	var before []*Entry
 	if m.join.ready {
-		before = m.tree.tombstones.All()
+		before = append(m.tree.tombstones.All(), m.tree.ownedTombstones.All()...)
 	}
 	ready, kept := m.join.ready, !m.join.ready && m.join.former.Kept && !m.join.rejected
 	do(p.time())
@@ -193,7 +195,7 @@ func (p *proc) step(do func(now time.Time)) {
 		}
 	}
 	for _, e := range before {
-		if held := m.tree.get(e.keyHash, e.Table, e.Key); held == nil && e.Stamp.Time <= m.purgedUpTo && slices.Contains(w.view.Members, p.node) {
+		if held := m.tree.get(e.keyHash, e.Table, e.Key); held == nil && (e.Stamp.Time <= m.purgedUpTo || e.Owned && e.Stamp.Time <= m.ownedPurgedUpTo) && slices.Contains(w.view.Members, p.node) {
 			w.killed[e.Table+e.Key] = newest(w.killed[e.Table+e.Key], e.Stamp)
 		}
 	}
@@ -519,7 +521,10 @@ func randomScenario(seed uint64, off rules) error {
 	if trait()%16 == 13 {
 		return replacing(seed, off)
 	}
-	w := newWorld(seed, 2+int(trait()%6), off)
+	return playRandomly(newWorld(seed, 2+int(trait()%6), off), trait)
+}
+
+func playRandomly(w *world, trait func() uint64) error {
 	w.loss, w.late, w.slow, w.levels = 0.2, trait()%2 == 0, trait()%3 == 0, trait()%8 == 6
 	w.blind = trait()%10 == 0 || trait()%10 == 7
 	if trait()%7 == 3 {
@@ -530,7 +535,7 @@ func randomScenario(seed uint64, off rules) error {
 	}
 	w.live(90 * time.Second)
 	w.settle()
-	w.run(w.now + w.keep + 10*time.Second)
+	w.run(w.now + max(w.keep, w.retention) + 10*time.Second)
 	w.converge()
 	w.answered()
 	for _, p := range w.procs {
@@ -539,7 +544,7 @@ func randomScenario(seed uint64, off rules) error {
 				w.fail("%v wrote %s to %s, which is lost, and was not told", p.node, p.wrote[key], key)
 			}
 		}
-		if n := p.m.tree.tombstones.Len(); n > 0 {
+		if n := p.m.tree.tombstones.Len() + p.m.tree.ownedTombstones.Len(); n > 0 {
 			w.fail("%v still has %d tombstones: %s", p.node, n, p.m.dump())
 		}
 		p.m.tree.all(func(e *Entry) {

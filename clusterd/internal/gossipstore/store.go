@@ -74,8 +74,10 @@ func (m *Machine) Checkpoint() *spreadpb.Checkpoint {
 		return nil
 	}
 	members := m.view.uids()
-	for uid := range m.removedAt { // order: sorted below
-		members = append(members, uid)
+	for uid, at := range m.removedAt { // order: sorted below
+		if at >= m.ownedPurgedUpTo { // the others were away for too long to keep their state after a bootstrap
+			members = append(members, uid)
+		}
 	}
 	slices.Sort(members)
 	return &spreadpb.Checkpoint{
@@ -103,8 +105,9 @@ func (m *Machine) observe(t int64) {
 
 // missedPurge reports whether a peer has purged tombstones from before the bootstrap that this node
 // never had. The tables were then bootstrapped from an older store than the peer's, or from none.
-func (m *Machine) missedPurge(purged int64) bool {
-	return purged > max(m.purgedUpTo, m.inherited) && purged < m.bootstrappedAt
+// A peer that has purged anything since the bootstrap has waited for this node.
+func (m *Machine) missedPurge(msg *spreadpb.Packet) bool {
+	return msg.Purged > max(m.purgedUpTo, m.inherited) && max(msg.Purged, msg.OwnedPurged) < m.bootstrappedAt
 }
 
 // catchUp handles a missed purge. It drops all entries that are no newer than purged, since they may have
@@ -133,6 +136,6 @@ func (m *Machine) catchUp(with member.Node, purged int64) {
 			m.emitChanged(e, &again)
 		}
 	}
-	m.purgedUpTo, m.inherited, m.join.old.unstored = 0, 0, unstored
+	m.purgedUpTo, m.ownedPurgedUpTo, m.inherited, m.join.old.unstored = 0, 0, 0, unstored
 	m.beginPull(with)
 }

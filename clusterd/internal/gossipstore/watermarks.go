@@ -14,7 +14,8 @@ type watermarks struct {
 	low    []int64 // by member: it has everything that any member had at this time
 	stable int64   // every member has had everything up to this time; it is kept across views
 
-	rounds int64 // the number of short pull rounds that this node has begun
+	purgedByAll purgeEcho
+	rounds      int64 // the number of short pull rounds that this node has begun
 }
 
 // next returns the initial watermarks for a new view. Only stable carries over.
@@ -43,8 +44,7 @@ func (m *Machine) updateWatermarks(peer int, t int64, a *spreadpb.PullReply) {
 	m.raiseWatermark()
 }
 
-// raiseWatermark advances the watermarks and purges the tombstones that all members have seen.
-// Tombstones stay for GCGrace in any case, for members that rejoin.
+// raiseWatermark advances the watermarks, and purges the tombstones that are due.
 func (m *Machine) raiseWatermark() {
 	self, k := m.view.index(m.cfg.Self), &m.marks
 	if self < 0 || !m.join.ready {
@@ -64,16 +64,11 @@ func (m *Machine) raiseWatermark() {
 		m.voters = nil
 	}
 	m.completeWaits() // there may be no later input that would complete them
-	mark := now - int64(m.cfg.GCGrace)
-	if m.cfg.off.keep {
-		mark = now
+	low := slices.Min(k.low)
+	if m.cfg.off.confirmed {
+		low = now
 	}
-	if !m.cfg.off.confirmed {
-		mark = min(mark, slices.Min(k.low))
-	}
-	if now-m.bootstrappedAt >= int64(m.cfg.GCGrace) || m.cfg.off.keep { // until then others may bring former state
-		m.purge(mark)
-	}
+	m.purgeDue(now, low)
 	m.advanceHistory()
 }
 
@@ -82,7 +77,7 @@ func (m *Machine) raiseWatermark() {
 func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
 // IsStable reports whether all members have an entry, or a newer one, and have had it
-// for GCGrace.
+// for as long as tombstones stay.
 func (m *Machine) IsStable(e *Entry) bool { return e.changedAt() <= m.purgedUpTo }
 
 // IsInherited reports whether an entry was written before these tables were bootstrapped. A store that
@@ -104,22 +99,13 @@ func (m *Machine) IsFinal(uid uint64, row *Entry) bool {
 	return m.join.ready && !m.view.hasUID(uid) && left < m.purgedUpTo && m.IsStable(row)
 }
 
-// purge forgets all tombstones up to a time.
-func (m *Machine) purge(upTo int64) {
-	if upTo <= m.purgedUpTo {
-		return
-	}
-	m.purgedUpTo = upTo
-	for g := &m.tree.tombstones; g.Len() > 0 && g.First().changedAt() <= upTo; {
-		m.tree.replace(g.First(), nil)
-	}
-}
-
 // dropOwned removes the owned rows of nodes that are no longer members.
-func (m *Machine) dropOwned() {
+func (m *Machine) dropOwned() { m.dropOwnedExcept(m.view) }
+
+func (m *Machine) dropOwnedExcept(owners View) {
 	var over []*Entry
 	m.tree.eachOwned(func(e *Entry) {
-		if !m.view.hasUID(e.Stamp.Node) {
+		if !owners.hasUID(e.Stamp.Node) {
 			over = append(over, e)
 		}
 	})

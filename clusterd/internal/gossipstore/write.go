@@ -23,7 +23,7 @@ type Write struct {
 // Write applies all changes or none. They are visible on this node at once.
 func (m *Machine) Write(now time.Time, changes ...Write) error {
 	m.now = now
-	size := m.tree.bytes + m.join.earlyBytes
+	size := m.tree.bytes - min(m.tree.tombstoneBytes, m.cfg.RetainedBytes) + m.join.earlyBytes
 	for _, w := range changes {
 		switch {
 		case len(w.Table) > MaxKey:
@@ -175,7 +175,7 @@ func (m *Machine) eachBelow(prefix Prefix, f func(*Entry)) {
 // merge applies an entry unless the tables already have it or a newer one, and reports whether they
 // changed.
 func (m *Machine) merge(e *Entry) bool {
-	if e.PurgedBy(m.purgedUpTo) && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
+	if m.isPurged(e) && m.tree.get(e.keyHash, e.Table, e.Key) == nil && !m.cfg.off.refuse {
 		return false // all members have had every entry this old, so it was deleted and its tombstone purged
 	}
 	return m.mergeLive(e)

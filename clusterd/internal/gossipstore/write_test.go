@@ -60,7 +60,7 @@ func TestFullStoreRefusesWritesAndKeepsTombstones(t *testing.T) {
 	w.run(5 * time.Second)
 	w.procs[2].side = 1
 	p := w.procs[0]
-	p.m.cfg.MaxBytes = 10_000
+	p.m.cfg.MaxBytes, p.m.cfg.RetainedBytes = 10_000, 0
 	written, refused := 0, 0
 	for i := range 100 {
 		key := strconv.Itoa(i)

@@ -24,12 +24,13 @@ const (
 // Packet is a message from one member's tables to another's. Times are nanoseconds
 // since 1970 by the cluster's clock. It is immutable once it is sent.
 type Packet struct {
-	state  protoimpl.MessageState `protogen:"open.v1"`
-	From   uint64                 `protobuf:"fixed64,1,opt,name=from,proto3" json:"from,omitempty"`     // the sender's UID
-	To     uint64                 `protobuf:"fixed64,2,opt,name=to,proto3" json:"to,omitempty"`         // the receiver's: a packet for another incarnation is refused
-	View   uint64                 `protobuf:"varint,3,opt,name=view,proto3" json:"view,omitempty"`      // the number of the sender's active view
-	Time   int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`     // the sender's clock, below all its later writes; 0 = it has no tables yet
-	Purged int64                  `protobuf:"fixed64,5,opt,name=purged,proto3" json:"purged,omitempty"` // the sender has purged tombstones up to this time
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	From        uint64                 `protobuf:"fixed64,1,opt,name=from,proto3" json:"from,omitempty"`                                   // the sender's UID
+	To          uint64                 `protobuf:"fixed64,2,opt,name=to,proto3" json:"to,omitempty"`                                       // the receiver's: a packet for another incarnation is refused
+	View        uint64                 `protobuf:"varint,3,opt,name=view,proto3" json:"view,omitempty"`                                    // the number of the sender's active view
+	Time        int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`                                   // the sender's clock, below all its later writes; 0 = it has no tables yet
+	Purged      int64                  `protobuf:"fixed64,5,opt,name=purged,proto3" json:"purged,omitempty"`                               // the sender has purged tombstones up to this time
+	OwnedPurged int64                  `protobuf:"fixed64,13,opt,name=owned_purged,json=ownedPurged,proto3" json:"owned_purged,omitempty"` // and those of owned rows up to this time, if it is later
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Packet_Push
@@ -104,6 +105,13 @@ func (x *Packet) GetTime() int64 {
 func (x *Packet) GetPurged() int64 {
 	if x != nil {
 		return x.Purged
+	}
+	return 0
+}
+
+func (x *Packet) GetOwnedPurged() int64 {
+	if x != nil {
+		return x.OwnedPurged
 	}
 	return 0
 }
@@ -1016,6 +1024,7 @@ type PullReply struct {
 	Views          []*Voters              `protobuf:"bytes,10,rep,name=views,proto3" json:"views,omitempty"`                                          // for a joining node: the views that count for Most
 	Behind         bool                   `protobuf:"varint,11,opt,name=behind,proto3" json:"behind,omitempty"`                                       // the sender has kept its former state, and has yet to bring it up to date
 	History        *History               `protobuf:"bytes,12,opt,name=history,proto3" json:"history,omitempty"`                                      // see Pull.history_sum; a joining node that asks always gets it
+	KeepUnowned    bool                   `protobuf:"varint,13,opt,name=keep_unowned,json=keepUnowned,proto3" json:"keep_unowned,omitempty"`          // without keep_state: the receiver may keep its former state, except for owned rows
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
@@ -1134,6 +1143,13 @@ func (x *PullReply) GetHistory() *History {
 	return nil
 }
 
+func (x *PullReply) GetKeepUnowned() bool {
+	if x != nil {
+		return x.KeepUnowned
+	}
+	return false
+}
+
 // Voters are the members of a view, by UID.
 type Voters struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1244,13 +1260,14 @@ var File_pando_spread_spread_proto protoreflect.FileDescriptor
 
 const file_pando_spread_spread_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xf2\x02\n" +
+	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\x95\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x06R\x02to\x12\x12\n" +
 	"\x04view\x18\x03 \x01(\x04R\x04view\x12\x12\n" +
 	"\x04time\x18\x04 \x01(\x10R\x04time\x12\x16\n" +
-	"\x06purged\x18\x05 \x01(\x10R\x06purged\x12+\n" +
+	"\x06purged\x18\x05 \x01(\x10R\x06purged\x12!\n" +
+	"\fowned_purged\x18\r \x01(\x10R\vownedPurged\x12+\n" +
 	"\x04push\x18\a \x01(\v2\x15.pando.spread.v1.PushH\x00R\x04push\x121\n" +
 	"\x06report\x18\b \x01(\v2\x17.pando.spread.v1.ReportH\x00R\x06report\x12+\n" +
 	"\x04pull\x18\t \x01(\v2\x15.pando.spread.v1.PullH\x00R\x04pull\x12;\n" +
@@ -1324,7 +1341,7 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x03sum\x18\x03 \x01(\x06R\x03sum\x12\x14\n" +
 	"\x05large\x18\x04 \x01(\bR\x05large\x12\x1d\n" +
 	"\n" +
-	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\x88\x03\n" +
+	"entry_sums\x18\x05 \x03(\x06R\tentrySums\"\xab\x03\n" +
 	"\tPullReply\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12\x14\n" +
 	"\x05ready\x18\x02 \x01(\bR\x05ready\x12\x12\n" +
@@ -1339,7 +1356,8 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x05views\x18\n" +
 	" \x03(\v2\x17.pando.spread.v1.VotersR\x05views\x12\x16\n" +
 	"\x06behind\x18\v \x01(\bR\x06behind\x122\n" +
-	"\ahistory\x18\f \x01(\v2\x18.pando.spread.v1.HistoryR\ahistory\"\x1c\n" +
+	"\ahistory\x18\f \x01(\v2\x18.pando.spread.v1.HistoryR\ahistory\x12!\n" +
+	"\fkeep_unowned\x18\r \x01(\bR\vkeepUnowned\"\x1c\n" +
 	"\x06Voters\x12\x12\n" +
 	"\x04uids\x18\x01 \x03(\x06R\x04uids\"X\n" +
 	"\x04Diff\x12\x12\n" +

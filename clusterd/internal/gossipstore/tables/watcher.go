@@ -17,6 +17,8 @@ type Watcher struct {
 	Lost func(m *gossipstore.Machine, l gossipstore.WriteLost) []gossipstore.Write
 	// Compact is asked once a minute for changes that make the table smaller; may be nil.
 	Compact func(m *gossipstore.Machine) []gossipstore.Write
+	// Garbage is asked as often for the size of the rows that Compact has yet to remove; may be nil.
+	Garbage func(m *gossipstore.Machine) (bytes int)
 
 	index int // its position among the watchers of its table
 }
@@ -28,8 +30,12 @@ func (t *Tables) compact() {
 	}
 	t.compactedAt = t.Now()
 	t.do(func(now time.Time, m *gossipstore.Machine) {
+		garbage := 0
 		for _, table := range slices.Sorted(maps.Keys(t.watchers)) {
 			for _, w := range t.watchers[table] {
+				if w.Garbage != nil {
+					garbage += w.Garbage(m)
+				}
 				if w.Compact == nil {
 					continue
 				}
@@ -38,6 +44,7 @@ func (t *Tables) compact() {
 				}
 			}
 		}
+		m.SetGarbage(garbage)
 	})
 }
 
