@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/remote/fdlimit"
 	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -130,12 +131,15 @@ type Config struct {
 	// MaxPeers the known addresses. Defaults 4096, 256 and 65536. A system that uses [Connect]
 	// counts as one connection. The three further connections of each peer (see UserLanes) count
 	// towards separate limits, of three times MaxConns and MaxConnsPerHost.
+	//
+	// The defaults keep file descriptors for members and stores: systems that use Connect may take
+	// an eighth of the limit on open files, and handshakes a sixteenth.
 	MaxConns      int
 	MaxHandshakes int
 	MaxPeers      int
 	// MaxConnsPerHost and MaxHandshakesPerHost are the corresponding limits per IP address, or per
 	// IPv6 /64 prefix. They prevent one machine from exhausting the overall limits. Defaults 2048
-	// and 64.
+	// and 64, or half of the default of MaxHandshakes if that is less.
 	MaxConnsPerHost      int
 	MaxHandshakesPerHost int
 	// MaxWatches is the maximum number of watches that one peer can hold on local actors. A watch
@@ -144,6 +148,8 @@ type Config struct {
 	MaxWatches int
 
 	versions wire.Versions // the protocol versions to offer; only tests set it
+	// maxClientConns is the number of inbound connections from which tunnels are refused.
+	maxClientConns int
 }
 
 // withDefaults returns a copy of c with the defaults filled in, and an error that lists every invalid
@@ -174,10 +180,12 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
 	setDefault(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
 	setDefault(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
+	files := fdlimit.Process()
+	c.maxClientConns = cmp.Or(c.maxClientConns, c.MaxConns, files.ClusterClients())
 	setDefault(&faults, "MaxConns", &c.MaxConns, 4096)
-	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, 256)
+	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, min(256, files.Handshakes()))
 	setDefault(&faults, "MaxConnsPerHost", &c.MaxConnsPerHost, 2048)
-	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, 64)
+	setDefault(&faults, "MaxHandshakesPerHost", &c.MaxHandshakesPerHost, min(64, files.Handshakes()/2))
 	setDefault(&faults, "MaxPeers", &c.MaxPeers, 1<<16)
 	setDefault(&faults, "MaxWatches", &c.MaxWatches, 1<<20)
 	// These two are multiplied later, so cap them to prevent an overflow.

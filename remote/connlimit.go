@@ -91,6 +91,9 @@ func (r *Remote) classifyConn(conn net.Conn, h *remotepb.Hello) error {
 	if full := r.limitReached(conn, class, s); full != "" {
 		return deny(CodeBusy, "%s", full)
 	}
+	if h.Lane == remotepb.Lane_LANE_TUNNEL && r.counted >= r.cfg.maxClientConns {
+		return deny(CodeBusy, "limit reached: the remaining file descriptors are kept for members and stores; raise the limit on open files")
+	}
 	r.countConn(conn, class, s)
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"net/http"
 	"slices"
 	"sync"
+
+	"github.com/pando-go/pando/remote/fdlimit"
 )
 
 // connections tracks the open connections, oldest first. At the limit it closes an old one. Otherwise
@@ -27,7 +29,7 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
 		l.open = append(l.open, connection{Conn: c})
-		if len(l.open) <= maxConns {
+		if len(l.open) <= min(maxConns, fdlimit.Process().Admin()) {
 			return
 		}
 		oldest := l.evict()
@@ -47,7 +49,7 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 // evict removes the oldest idle connection, so that backups and event streams go on; else the oldest
 // of all. It spares the newer half, where a probe may not have sent its request yet. Callers hold mu.
 func (l *connections) evict() net.Conn {
-	i := max(0, slices.IndexFunc(l.open[:maxConns/2], func(o connection) bool { return !o.active }))
+	i := max(0, slices.IndexFunc(l.open[:len(l.open)/2], func(o connection) bool { return !o.active }))
 	c := l.open[i].Conn
 	l.open = slices.Delete(l.open, i, i+1)
 	return c

@@ -16,6 +16,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/remote/fdlimit"
+	"github.com/pando-go/pando/remote/throttle"
 )
 
 const (
@@ -47,7 +49,9 @@ func (c *Config) listenHTTP() (*httpServer, error) {
 		return nil, err
 	}
 	c.HTTPAddress = listener.Addr().String()
-	return &httpServer{listener: listener, failed: make(chan error, 1), server: http.Server{
+	limited := &limitedListener{Listener: listener, limit: fdlimit.Process().Clients(), log: throttle.Logger(c.log())}
+	return &httpServer{listener: limited, failed: make(chan error, 1), server: http.Server{
+		ConnState:         limited.trackState,
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, IdleTimeout: idleTimeout,
 		ErrorLog: slog.NewLogLogger(c.log().Handler(), slog.LevelError),
 	}}, nil

@@ -174,6 +174,16 @@ func (g *guard) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	return f, err
 }
 
+// List hides its error, such as a lack of file descriptors. pebble.Open lists the directory after it has started
+// background work, which panics if Open then fails.
+func (g *guard) List(dir string) (names []string, _ error) {
+	_ = g.do(func() (err error) {
+		names, err = g.FS.List(dir)
+		return err
+	})
+	return names, nil
+}
+
 // Remove implements vfs.FS.
 func (g *guard) Remove(name string) error {
 	return g.doByPath(func() error {

@@ -12,6 +12,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
+
+	"github.com/pando-go/pando/remote/fdlimit"
 )
 
 // session is an open Pebble database. The store replaces it after a failed write.
@@ -44,6 +46,9 @@ func (s *Store) openSession(writable bool) (*session, error) {
 		return nil, cmp.Or(g.err(), err)
 	}
 	se := &session{db: db, guard: g, writable: writable}
+	if g.err() != nil { // Pebble may have taken a directory that it could not list for an empty one
+		return nil, se.close()
+	}
 	se.measure()
 	if writable {
 		se.background.Go(func() { se.monitor(changed) })
@@ -81,7 +86,7 @@ func pebbleOptions(g *guard, cacheSize int64, damaged func(error), tablesChanged
 			},
 		},
 	}
-	if hasFewDescriptors() {
+	if fdlimit.Process().IsLow() {
 		o.MaxOpenFiles = 74 // Pebble's minimum; its default is 1000
 	}
 	// The other levels inherit these. A compaction makes about two system calls per block.

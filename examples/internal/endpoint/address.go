@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/remote/fdlimit"
 )
 
 // Check refuses an address that is not HOST:PORT. The error names flagName.
@@ -108,16 +109,8 @@ func CheckFree(flagName string, addresses []string) error {
 	return nil
 }
 
-// reservedFiles is how many file descriptors are kept for cluster connections, the store and the log.
-const reservedFiles = 128
-
 // MaxClients caps the number of clients by the limit on open files, and reports whether all fit.
-func MaxClients(clients int) (most int, all bool) { return maxClients(clients, openFiles()) }
-
-func maxClients(clients, files int) (most int, all bool) {
-	most = files - min(reservedFiles, files/2)
-	if files == 0 || clients <= most { // 0: unknown
-		return clients, true
-	}
-	return most, false
+func MaxClients(clients int) (most int, all bool) {
+	most = min(clients, fdlimit.Process().Clients())
+	return most, most == clients
 }

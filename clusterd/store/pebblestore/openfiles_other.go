@@ -1,5 +1,0 @@
-//go:build !unix
-
-package pebblestore
-
-func hasFewDescriptors() bool { return false }
