@@ -113,7 +113,7 @@ groups:
     for: 5m
     labels: {severity: warning, code: memory_high}
     annotations:
-      summary: "A process uses more than 90% of the memory available to it."
+      summary: "A process is near its memory limit, where it refuses new entities and messages for slow receivers."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDeadLetters
     expr: pando_problems{code="dead_letters"} > 0

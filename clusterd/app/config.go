@@ -39,6 +39,8 @@ type Config struct {
 	OnStart func(ctx context.Context, node *clusterd.Node) error
 
 	// HTTPAddress is the host:port of the HTTP server. The default is PANDO_HTTP, or 127.0.0.1:8080.
+	// Its connections leave half of the limit on open files, or at most 16,384, to the rest of the node. Beyond
+	// that, a new connection replaces the one that has been idle for longest, or is closed if none is idle.
 	HTTPAddress string
 	// AdminAddress is the host:port of the admin service. The default is PANDO_ADMIN, or 127.0.0.1:7080.
 	// Any address but loopback needs Admin.TLS or Admin.Plaintext, which PANDO_ADMIN_PLAINTEXT=1 sets.
