@@ -264,6 +264,7 @@ func TestFailingStartupWorkBacksOff(t *testing.T) {
 	send := func(c *durable.Context) error { return c.Send(actor.EntityRef[any](c.System(), "job", "j"), work) }
 	for name, begin := range map[string]func(*durable.Context) error{
 		"timer":          func(c *durable.Context) error { return c.After(0, "work", work) },
+		"replaced timer": func(c *durable.Context) error { c.Cancel("work"); return c.After(0, "work", work) },
 		"send":           send,
 		"two sends":      func(c *durable.Context) error { return errors.Join(send(c), send(c)) },
 		"timer and send": func(c *durable.Context) error { return errors.Join(c.After(0, "work", work), send(c)) },
@@ -272,9 +273,12 @@ func TestFailingStartupWorkBacksOff(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			most := int64(30)
-			if name == "timer and send" {
-				most = 40 // a timer each second, and a send each half
+			least, most := int64(10), int64(30)
+			switch name {
+			case "timer": // after 0, 1, 3 and 7 s
+				least, most = 4, 4
+			case "two timers":
+				least, most = 8, 8
 			}
 			var tries atomic.Int64
 			job := script{
@@ -289,8 +293,8 @@ func TestFailingStartupWorkBacksOff(t *testing.T) {
 			job.Always = []string{"j"}
 			durabletest.Run(t, func(k *durabletest.Kit) {
 				k.Advance(10 * time.Second)
-				if got := tries.Load(); got < 10 || got > most {
-					k.Errorf("got %d tries in 10 s, want 10 to %d", got, most)
+				if got := tries.Load(); got < least || got > most {
+					k.Errorf("got %d tries in 10 s, want %d to %d", got, least, most)
 				}
 			}, job)
 		})

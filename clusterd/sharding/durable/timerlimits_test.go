@@ -35,7 +35,7 @@ func (g *greedy) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
 }
 
 // TestTimersAreBounded: beyond 1000 timers a message is undone as a whole, and a timer whose
-// message is refused has ended.
+// message is refused stays.
 func TestTimersAreBounded(t *testing.T) {
 	kind := durable.NewKind("greedy", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &greedy{} })
 	durabletest.Run(t, func(k *durabletest.Kit) {
@@ -53,9 +53,9 @@ func TestTimersAreBounded(t *testing.T) {
 		if n := len(k.Timers(kind, "g")); n != 1000 {
 			k.Errorf("%d timers are left, want 1000", n)
 		}
-		k.Advance(time.Hour)
-		if n := len(k.Timers(kind, "g")); n != 0 {
-			k.Errorf("%d timers are left after their messages were refused", n)
+		k.Advance(time.Hour + time.Second)
+		if n := len(k.Timers(kind, "g")); n != 1000 {
+			k.Errorf("%d timers are left after their messages were refused, want 1000", n)
 		}
 	}, kind)
 }
