@@ -65,7 +65,7 @@ func main() { demo.Main(config, run) }
 func config() clusterd.Config {
 	return clusterd.Config{
 		// The replicas are in memory. To keep them on disk, set Store to the result of datadir.Open.
-		Services: []clusterd.Service{durable.Host(durable.Config{Shards: 8}, auctions)},
+		Services: []clusterd.Service{durable.Host(durable.Config{InMemory: true, Shards: 8}, auctions)},
 	}
 }
 
