@@ -145,6 +145,9 @@ func checkReferences(t *testing.T, m manifest, probes, dir string) {
 	if s := m.services[m.set.Spec.ServiceName]; s.Spec.ClusterIP != core.ClusterIPNone || !s.Spec.PublishNotReadyAddresses {
 		t.Errorf("pods do not find each other by service %q", m.set.Spec.ServiceName)
 	}
+	if m.set.Spec.PodManagementPolicy != "Parallel" {
+		t.Error("pods start one by one, but the first is not ready until every seed is up")
+	}
 	if a, ok := m.accounts[pod.Spec.ServiceAccountName]; !ok || a.AutomountServiceAccountToken == nil || *a.AutomountServiceAccountToken {
 		t.Errorf("the pods may ask the API server as %q", pod.Spec.ServiceAccountName)
 	}
