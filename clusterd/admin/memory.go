@@ -69,12 +69,12 @@ func memoryFindings(n *clusterd.Node, m Memory) []health.Finding {
 	return []health.Finding{{Condition: health.MemoryHigh, Text: strings.Join(texts, "; "), Remedy: strings.Join(remedies, "; or ")}}
 }
 
-// slowestReceiver returns the actor or entity for which the most messages are known to wait.
+// slowestReceiver describes the actor or entity for which the most messages are known to wait, without its ID.
 func slowestReceiver(n *clusterd.Node) (name string, waiting int) {
 	name, waiting = n.System().FullestMailbox()
 	for _, q := range backlogOf(n).Queues {
 		if q.Messages > waiting {
-			name, waiting = q.Describe(), q.Messages
+			name, waiting = describeReceiver(q), q.Messages
 		}
 	}
 	return name, waiting

@@ -26,7 +26,7 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 		},
 		"slow entity": {
 			func(n *clusterd.Node, _ int) actor.Ref[time.Duration] { return sharding.Ref(n, rooms, "lobby") },
-			"messages are waiting for room", "make that receiver faster", "AtMost",
+			"messages are waiting for an entity of the kind room", "make that receiver faster", "AtMost",
 		},
 		"slow actor": {
 			func(n *clusterd.Node, _ int) actor.Ref[time.Duration] {
