@@ -16,9 +16,9 @@ import (
 // The state also survives the restart after a handler's error or panic, unless the kind has
 // [WithSupervisor]. It then includes what that handler has changed.
 //
-// If Snapshot fails, or the state exceeds 16 MiB, the entity moves without its state, and the node logs
-// that. If the node was leaving and another host took over, clusterd.Node.Run and Err also return the
-// error, so that a script stops a deploy after one node.
+// If Snapshot fails, the entity moves without its state, and the node logs that. If the node was leaving and
+// another host took over, clusterd.Node.Run and Err also return the error, so that a script stops a deploy
+// after one node.
 //
 // By default, load moves only the entities of kinds that keep their state. On each node, a kind
 // stops counting as one when any of its entities lacks Mover, calls Become or fails its Snapshot. If

@@ -183,11 +183,7 @@ func (b *behavior[M]) saveState() {
 	loss := b.stateLoss()
 	if loss == nil {
 		var err error
-		state, err = snapshot(b.user.(mover), q.id)
-		if size := len(state.GetState()); size > maxState {
-			state, err = nil, fmt.Errorf("state of %d bytes, want at most %d; divide it among several entities, or store it", size, maxState)
-		}
-		if err != nil {
+		if state, err = snapshot(b.user.(mover), q.id); err != nil {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
@@ -250,9 +246,6 @@ type mover interface {
 
 // Mover lets package sharding check that its own Mover is the same.
 type Mover = mover
-
-// maxState bounds a state that moves, in bytes.
-const maxState = 16 << 20
 
 // snapshot asks a behavior for its state. Without one it returns nil.
 func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {

@@ -171,7 +171,7 @@ func (q *queue) addLateState(part *shardpb.LateState) {
 	case !q.awaitsDetached() || nodeOf(part.GetFrom()) != nodeOf(state.GetDetachedOn()):
 	case part.GetStopped():
 		q.stopAwaitingDetached()
-	case int(part.GetOffset()) == len(state.State) && len(state.State)+len(part.GetData()) <= maxState:
+	case int(part.GetOffset()) == len(state.State):
 		state.State, state.Type = append(state.State, part.GetData()...), part.GetType()
 	}
 }
