@@ -216,8 +216,9 @@ func TestKeysTasksAndParkedSendsSurviveRestoreAndReplication(t *testing.T) {
 		}
 		return newHost(i)
 	}, func(c *cluster) {
-		c.Caller = c.Node(c.Add()) // it receives the shards as snapshots
+		c.Caller = c.Node(c.Add()) // the new nodes receive the shards as snapshots
 		c.awaitHealthy(2)
+		c.awaitHealthy(c.Add())
 		c.must(c.Node(1).Leave(c.Context()))
 		serviceUp.Store(true)
 		c.must(errors.Join(c.add("ada", 5, entity.Key("k")), c.add("ada", 3)))

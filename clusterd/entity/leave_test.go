@@ -21,6 +21,9 @@ func TestGracefulStopLetsAttemptsFinish(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var began atomic.Int64
 			f := new(fleet)
+			if name == "last node" {
+				f.replicas = 1 // with more, its shards pause
+			}
 			f.run(t, func(f *fleet) {
 				node := f.primaryOf("ada")
 				task := attempts(func(a *entity.Attempt) (string, error) {

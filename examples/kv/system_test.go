@@ -193,7 +193,7 @@ func TestSystemRestart(t *testing.T) {
 	}
 }
 
-// TestSystemScale: nodes leave one after the other, and the last has all keys.
+// TestSystemScale: nodes leave and return, and any two serve all keys.
 func TestSystemScale(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
@@ -226,10 +226,9 @@ func TestSystemScale(t *testing.T) {
 	g.stop(2)
 	count(0)
 	g.stop(1)
-	count(0)
 	begin(1, 2)
+	count(1)
 	g.stop(0)
-	g.stop(1)
 	count(2)
 }
 
