@@ -47,7 +47,7 @@ func TestSendThatCrashedItsReceiverKeepsItsFallback(t *testing.T) {
 		}
 		advance(time.Minute)
 		s.restart(0, handlers...)
-		s.wantAlert(health.WorkFatal, `send to account.run of "ada"`)
+		s.wantAlert(health.WorkFatal, "is parked: send to account.run")
 		equal(s, "fallbacks while the send is parked", len(failures.all), 0)
 		d.fixed.Store(true)
 		s.must(s.wantParked(1)[0].Retry(s.Context(), s))
