@@ -64,7 +64,7 @@ func (k *Kit) start(sys *actor.System, app *typed.Application, open func(entitie
 	var once sync.Once
 	checked := make(chan struct{})
 	store, err := open(entities.Config{
-		System: sys, Log: throttle.Logger(sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true,
+		System: sys, Log: throttle.Logger(sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true, KeyTTL: entities.DiskKeyTTL,
 		TypesChecked: func(bool) { once.Do(func() { close(checked) }) },
 	})
 	if err != nil {
