@@ -33,6 +33,7 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	if f == nil {
 		panic("actor: Adapt called with a nil function")
 	}
+	declare[A]()
 	a := &adapter[A, B]{to: to, f: f}
 	a.self, _ = to.RefData.sys.proto.ProcessRegistry.Add(a, to.RefData.sys.nextAnonymousID())
 	if to.PID().Address != EntityAddress {
@@ -97,7 +98,7 @@ func headerOf(msg any) map[string]string {
 	return nil
 }
 
-func (a *adapter[A, B]) adapt(msg any) (m B, err error) {
+func (a *adapter[A, B]) adapt(msg any) (m any, err error) {
 	if a.terminated.Load() {
 		return m, ErrStopped
 	}
@@ -110,7 +111,8 @@ func (a *adapter[A, B]) adapt(msg any) (m B, err error) {
 			err = withText(ErrMessageType, fmt.Sprintf("actor: adapter panicked: %v", r))
 		}
 	}()
-	return a.f(in), nil
+	m = a.f(in)
+	return m, a.to.RefData.checkType(m, isConcrete[B]())
 }
 
 // SendSystemMessage handles watches, Stop and the termination of the target.

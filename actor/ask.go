@@ -25,6 +25,7 @@ import (
 // request's context. To limit a single ask, prefer Within, which is much cheaper than a new
 // context. Inside an actor, use [AskThen], which does not block.
 func Ask[R any](ctx context.Context, e Envelope) (R, error) {
+	declare[R]()
 	s := e.startSpan(ctx)
 	corr, replyCh, err := e.startAsk(ctx, s.header)
 	var r R
@@ -108,7 +109,7 @@ func (e Envelope) check(ctx context.Context) error {
 	case e.timeout < 0:
 		return errDeadline
 	}
-	return nil
+	return e.checkType(e.msg, e.declared)
 }
 
 func (e Envelope) askError(err error) error { return &AskError{Ref: e.ref(), Err: err} }
@@ -144,6 +145,9 @@ func answerAs[R any](e Envelope, answer any) (R, error) {
 	case *pa.DeadLetterResponse:
 		return none, e.askError(e.sys.notFoundReason(e.pid()))
 	case R:
+		if err := e.checkType(answer, e.relayed || isConcrete[R]()); err != nil {
+			return none, e.askError(fmt.Errorf("%w: %w", ErrAnswerLost, err))
+		}
 		return x, nil
 	case nil:
 		if reflect.TypeFor[R]().Kind() == reflect.Interface {
@@ -216,6 +220,11 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 		fail(e.askError(ErrNoActor))
 		return
 	}
+	if err := e.checkType(e.msg, e.declared); err != nil {
+		fail(e.askError(err))
+		return
+	}
+	declare[R]()
 	if e.timeout != 0 {
 		d = min(d, e.timeout)
 	}

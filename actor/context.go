@@ -41,10 +41,18 @@ func (c *Context[M]) Context() context.Context { return c.cell.core.lifetime() }
 func (c *Context[M]) Proto() pa.Context { return c.cell.core.decoratedContext() }
 
 // Reply replies to the current message. Only the first reply is delivered. A second reply, or a
-// reply to a message that was not an ask, becomes a dead letter. A reply to a caller on another
-// node must be able to travel there: see remote.RegisterType. It may overtake what the actor has
-// told the caller before, so end a series of tells with another tell.
-func (c *Context[M]) Reply(answer any) { c.cell.core.replyTo.reply(&c.cell.core, answer) }
+// reply to a message that was not an ask, becomes a dead letter. The reply of an entity, or to a
+// caller on another node, must be able to travel: see remote.RegisterType. It may overtake what the
+// actor has told the caller before, so end a series of tells with another tell.
+//
+// An error is passed to [Context.Fail], unless it is a protobuf message.
+func (c *Context[M]) Reply(answer any) {
+	if err := errorIn(answer); err != nil {
+		c.Fail(err)
+		return
+	}
+	c.cell.core.replyTo.reply(&c.cell.core, answer)
+}
 
 // Fail replies with a *[Failure] built from err, unless a reply has already been sent. The actor
 // itself does not fail. If err wraps a *Failure, its Code is preserved.
@@ -67,11 +75,18 @@ func (c *Context[M]) Replier() Replier {
 }
 
 // Forward sends the current message to another actor, which can then reply to the original caller.
-func (c *Context[M]) Forward(to Ref[M]) {
+func (c *Context[M]) Forward(to Ref[M]) { c.forward(to, isConcrete[M]()) }
+
+// forward is Forward for a message whose type may be declared elsewhere; see [System.CheckType].
+func (c *Context[M]) forward(to Ref[M], declared bool) {
 	from := c.cell.core.replyTo.claim()
 	c.cell.core.replyTo = replyTarget{}
 	if to.IsZero() {
 		c.cell.core.sys.DeadLetter(nil, from.pid(), c.cell.core.msg, ErrNoActor)
+		return
+	}
+	if err := to.RefData.checkType(c.cell.core.msg, declared); err != nil {
+		c.cell.core.sys.DeadLetter(to.PID(), from.pid(), c.cell.core.msg, err)
 		return
 	}
 	c.cell.core.trackDeferred(&from)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -44,8 +43,9 @@ var (
 	// ErrNoAsker means that no ask is waiting for the reply, because the ask has ended or already has
 	// one.
 	ErrNoAsker = errors.New("actor: nobody waits for this answer")
-	// ErrNotPortable means that the message cannot be sent to another node, because its type is not
-	// registered with remote.RegisterType, or it cannot be encoded or is too large. A retry fails again.
+	// ErrNotPortable means that the message cannot be sent to another node, because its type would lose
+	// data or needs remote.RegisterType, or it cannot be encoded or is too large. Entities and topics refuse
+	// such a type on one node too. A retry fails again.
 	ErrNotPortable = errors.New("actor: message cannot be sent to another node")
 	// ErrAnswerLost means that the actor handled the message, but no reply will arrive. Either the reply
 	// could not be delivered, and the error also matches the cause, or a stop, restart or move
@@ -99,11 +99,7 @@ type AnswerTypeError struct {
 
 // Error implements error.
 func (e *AnswerTypeError) Error() string {
-	text := fmt.Sprintf("ask %s: reply has type %s, want %s", e.Ref, e.Got, e.Want)
-	if strings.Contains(strings.ToLower(e.Got), "error") || e.Got == "*actor.Failure" { // only the type's name is known
-		text += "; to reject a request, call Fail instead of Reply"
-	}
-	return text
+	return fmt.Sprintf("ask %s: reply has type %s, want %s", e.Ref, e.Got, e.Want)
 }
 
 // Failure is the error that Ask returns when the behavior returned an error, panicked, or called
@@ -119,6 +115,14 @@ type Failure struct {
 
 // Error returns Text.
 func (e *Failure) Error() string { return e.Text }
+
+// Is matches a *Failure with the same Code, or the same Text if neither has a Code. A package variable
+// thus serves as a sentinel on all nodes, also when the behavior wraps it. Other errors do not keep
+// their identity.
+func (e *Failure) Is(target error) bool {
+	f, ok := target.(*Failure)
+	return ok && e != nil && f != nil && f.Code == e.Code && (f.Code != "" || f.Text == e.Text)
+}
 
 // SpawnError reports that an actor's constructor failed.
 type SpawnError struct {

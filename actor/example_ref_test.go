@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/remote"
 )
 
 // Countdown asks for the numbers from From to zero.
@@ -13,9 +12,6 @@ type Countdown struct {
 	From    int
 	Updates actor.Ref[int] // where to send them
 }
-
-// With this line, a Countdown can go to another node, where its ref arrives ready to use.
-var _ = remote.RegisterType[Countdown]("example.Countdown")
 
 // A ref in a message lets the receiver send any number of messages back, whereas an ask has one reply.
 func ExampleRef_inMessage() {

@@ -17,6 +17,7 @@ type Future[R any] struct {
 // then collect the replies. An ask holds memory until it completes. If Result might never be
 // called, set a timeout with [Envelope.Within].
 func AskFuture[R any](ctx context.Context, e Envelope) *Future[R] {
+	declare[R]()
 	f, span := &Future[R]{ctx: ctx, envelope: e}, e.startSpan(ctx)
 	f.corr, f.replyCh, f.err = e.startAsk(ctx, span.header)
 	switch {

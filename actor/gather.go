@@ -29,7 +29,7 @@ func (r *router[M]) gather(c *Context[any], m M, within time.Duration) {
 	_, ack := Acknowledgement(c.cell.core.replyTo.asker)
 	for _, to := range r.routees {
 		e := to.ref.With(m)
-		e.ack = ack
+		e.ack, e.declared, e.relayed = ack, isConcrete[M](), true
 		AskThen(c, e, within, func(answer any, err error) any { return &gathered{g, answer, err} })
 	}
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // Kind is a named actor type for remote spawn and sharding. Its messages must be able to travel between
-// nodes: see remote.RegisterType.
+// nodes. If M is an interface, its implementations need remote.RegisterType, which also has the rules for all types.
 type Kind[M any] struct {
 	// Name identifies the kind and must be the same on all nodes. It is 1 to 128 bytes of UTF-8 and
 	// must not contain '/', '#' or '$'.
@@ -20,6 +20,7 @@ type Kind[M any] struct {
 
 // NewKind returns a Kind with the given name and constructor.
 func NewKind[M any](name string, new func(id string) Behavior[M]) Kind[M] {
+	declare[M]()
 	return Kind[M]{Name: name, New: new}
 }
 

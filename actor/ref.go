@@ -72,7 +72,12 @@ func (r Ref[M]) Tell(m M) {
 	case r.RefData.cell != nil:
 		(*process)(r.RefData.cell).SendUserMessage(r.RefData.pid, m)
 	case r.RefData.pid != nil:
-		r.RefData.sys.proto.Root.Send(r.RefData.pid, m)
+		msg := any(m)
+		if err := r.RefData.checkType(msg, isConcrete[M]()); err != nil {
+			r.RefData.sys.DeadLetter(r.RefData.pid, nil, msg, err)
+			return
+		}
+		r.RefData.sys.proto.Root.Send(r.RefData.pid, msg)
 	}
 }
 
@@ -96,6 +101,9 @@ func (r Ref[M]) Send(ctx context.Context, m M) error {
 		return err
 	}
 	msg := any(m)
+	if err := r.RefData.checkType(msg, isConcrete[M]()); err != nil {
+		return err
+	}
 	s := r.RefData.sys.startSpan(ctx, "tell", pid, msg)
 	if s.header != nil {
 		msg = wrapEnvelope(msg, nil, s.header)
@@ -120,7 +128,7 @@ func (s *System) sendWait(ctx context.Context, pid *pa.PID, msg any) error {
 
 // With returns an envelope that addresses m to the actor, for use with [Ask] and [AskThen].
 func (r Ref[M]) With(m M) Envelope {
-	return Envelope{to: r.RefData.pid, sys: r.RefData.sys, cell: r.RefData.cell, msg: m}
+	return Envelope{to: r.RefData.pid, sys: r.RefData.sys, cell: r.RefData.cell, msg: m, declared: isConcrete[M]()}
 }
 
 // Envelope pairs a message with a receiver that accepts its type.
@@ -132,6 +140,10 @@ type Envelope struct {
 	// timeout is how long to wait for the answer, 0 for as long as the context says.
 	timeout time.Duration
 	ack     bool // see Ack
+	// declared says that the type of msg is the ref's type parameter; see System.CheckType.
+	declared bool
+	// relayed says that the reply is passed on to another caller, whose ask has declared its type.
+	relayed bool
 }
 
 // Within sets a timeout. The ask fails with ErrTimeout after d, unless its context is done first.

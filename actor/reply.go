@@ -1,9 +1,13 @@
 package actor
 
 import (
+	"reflect"
 	"sync/atomic"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/remote/msgtype"
 )
 
 // replyTarget is where the answer to a message goes: nowhere, to a pending ask, or to an actor.
@@ -64,6 +68,15 @@ func (q *replyTarget) claim() replyTarget {
 	return replyTarget{}
 }
 
+// errorIn returns an answer that is an error, which would keep its type only for a local caller.
+func errorIn(answer any) error {
+	err, _ := answer.(error)
+	if _, travels := err.(proto.Message); travels {
+		return nil
+	}
+	return err
+}
+
 // answer sends an answer on its way; to nobody it is a dead letter.
 func (s *System) answer(self *core, to replyTarget, answer any) {
 	switch {
@@ -74,6 +87,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 	case to.cell != nil:
 		(*process)(to.cell).sendAdmitted(nil, answer)
 	case to.asker != nil:
+		msgtype.Declare(reflect.TypeOf(answer)) // the ask, which names the type, may be in another process
 		s.forgetDeferred(to.asker)
 		s.sendReply(to.asker, answer)
 	default:
@@ -136,9 +150,11 @@ func (r *replier) refuse(reason error) {
 // Replier does nothing.
 type Replier struct{ r *replier }
 
-// Reply sends the reply to the caller.
+// Reply sends the reply to the caller. Like [Context.Reply], it passes an error to Fail.
 func (r Replier) Reply(answer any) {
-	if r.r != nil {
+	if err := errorIn(answer); err != nil {
+		r.Fail(err)
+	} else if r.r != nil {
 		r.r.reply(answer)
 	}
 }

@@ -124,6 +124,7 @@ func spawnRouter[M any](in Spawner, name string, r Routing[M], faults []error, o
 	}
 	routes := optionFunc(func(p *spawnConfig) { p.isRouter = true })
 	opts = append([]SpawnOption{routes, WithSupervisor(SupervisorFunc(superviseRouter))}, opts...)
+	declare[M]()
 	// The behavior takes any message, so that a router can be told of its routees.
 	ref, err := Spawn(in, name, func() Behavior[any] {
 		b := &router[M]{strategy: r(), index: map[string]int{}}
@@ -219,7 +220,7 @@ func (r *router[M]) route(c *Context[any], m M) {
 	i := r.strategy.pick(m, r.routees)
 	if i != toAll {
 		r.routees[i].used = true
-		c.Forward(r.routees[i].ref)
+		c.forward(r.routees[i].ref, isConcrete[M]())
 		return
 	}
 	for _, to := range r.routees {

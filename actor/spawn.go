@@ -43,6 +43,7 @@ func (s *System) spawnTarget(name string) (spawnTarget, error) {
 
 // spawnIn is Spawn without a check of the name.
 func spawnIn[M any](in Spawner, name string, new func() Behavior[M], opts []SpawnOption) (Ref[M], error) {
+	declare[M]()
 	p, err := in.spawnTarget(name)
 	if err != nil {
 		return Ref[M]{}, err

@@ -45,6 +45,8 @@ type System struct {
 	throttled *slog.Logger // for the system's own lines; it limits repetitions, and does not block
 	tracer    trace.Tracer // nil: nothing is traced
 
+	typeCheck atomic.Pointer[func(msg any, declared bool) error] // see CheckType
+
 	dispatcher  pa.Dispatcher
 	ownPool     *mailbox.Pool // the dispatcher, if the system made it and must close it
 	defaults    *spawnConfig  // of actors without options

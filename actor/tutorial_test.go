@@ -225,8 +225,6 @@ type Page struct {
 	Last  bool
 }
 
-var _ = remote.RegisterType[Page]("polls.Page")
-
 func export(to actor.Ref[Page], lines []string) {
 	for chunk := range slices.Chunk(lines, 100) {
 		to.Tell(Page{Lines: chunk})

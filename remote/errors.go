@@ -23,8 +23,8 @@ var (
 	// ErrTooLarge means that the message exceeds Config.MaxMessage on this node or on the peer, or
 	// that the message and its headers exceed Config.QueueBytes.
 	ErrTooLarge = errors.New("remote: message too large")
-	// ErrUnknownType means that the type of an incoming message is not linked into this program, not
-	// registered with [RegisterType], and unknown to its codecs.
+	// ErrUnknownType means that the type of an incoming message is unknown to this program: it is not a
+	// linked protobuf type, the type of a kind, topic, actor or ask, registered with [RegisterType], or known to a codec.
 	ErrUnknownType = errors.New("remote: unknown message type")
 	// ErrClosed means that the Remote has been closed.
 	ErrClosed = errors.New("remote: closed")

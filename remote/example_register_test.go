@@ -11,21 +11,20 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-// Register each message and each reply beside its type. The types of their fields need no registration.
+// A till accepts any TillCommand, so each implementation is registered. The other types need no registration.
 type (
-	Order   struct{ Lines []OrderLine }
-	Receipt struct{ Cents int }
+	TillCommand interface{ tillCommand() }
 
+	Order     struct{ Lines []OrderLine }
 	OrderLine struct{ Count, Cents int }
+	Receipt   struct{ Cents int }
 )
 
-var (
-	_ = remote.RegisterType[Order]("shop.Order")
-	_ = remote.RegisterType[Receipt]("shop.Receipt")
-)
+func (Order) tillCommand() {}
 
-// A request and its reply travel between two nodes as JSON. The nodes of package clusterd need no more than
-// the same two registrations.
+var _ = remote.RegisterType[Order]("shop.Order")
+
+// A request and its reply travel between two nodes as JSON.
 func ExampleRegisterType() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
@@ -34,9 +33,9 @@ func ExampleRegisterType() {
 	customer, stopCustomer := startNode(ctx)
 	defer stopCustomer()
 
-	local, err := actor.Spawn(shop, "till", actor.Func(func(c *actor.Context[Order], m Order) error {
+	local, err := actor.Spawn(shop, "till", actor.Func(func(c *actor.Context[TillCommand], m TillCommand) error {
 		var receipt Receipt
-		for _, line := range m.Lines {
+		for _, line := range m.(Order).Lines {
 			receipt.Cents += line.Count * line.Cents
 		}
 		c.Reply(receipt)
@@ -45,7 +44,7 @@ func ExampleRegisterType() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	till, err := actor.ParseRef[Order](customer, local.String())
+	till, err := actor.ParseRef[TillCommand](customer, local.String())
 	if err != nil {
 		log.Fatal(err)
 	}

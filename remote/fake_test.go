@@ -127,6 +127,8 @@ func (s *fakeSystem) Exposed(string) bool { return s.exposed.Load() }
 
 func (s *fakeSystem) BindRefs(any) error { return nil }
 
+func (s *fakeSystem) SetTypeCheck(func(any, bool) error) {}
+
 func (s *fakeSystem) SetAskTarget(_, _ *pa.PID) {}
 
 func (s *fakeSystem) SuppressesDeadLetter(*pa.PID, any) bool { return false }

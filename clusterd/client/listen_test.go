@@ -2,9 +2,9 @@ package client_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"iter"
-	"math"
 	"strings"
 	"testing"
 	"time"
@@ -186,8 +186,8 @@ func TestListenBadInput(t *testing.T) {
 		if _, err := tryListen(ctx, e, pubsub.NewTopic[string]("")); !errors.Is(err, pubsub.ErrBadName) {
 			e.T.Errorf("empty name: got %v, want ErrBadName", err)
 		}
-		if err := parcels.Publish(e.Node(1), parcel{Weight: math.NaN()}); !errors.Is(err, actor.ErrNotPortable) {
-			e.T.Errorf("NaN: got %v, want ErrNotPortable", err)
+		if err := pubsub.NewJSONTopic[json.RawMessage]("raw").Publish(e.Node(1), []byte("{")); !errors.Is(err, actor.ErrNotPortable) {
+			e.T.Errorf("malformed JSON: got %v, want ErrNotPortable", err)
 		}
 		for _, m := range []any{"a string", []byte("{")} {
 			messages := mustListen(ctx, e, parcels)

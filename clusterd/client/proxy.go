@@ -41,6 +41,6 @@ func (p *proxy) PostUserMessage(msg any) {
 // Receive forwards a message to the client, with its asker if it comes from a router.
 func (p *proxy) Receive(c *actor.Context[any], m any) error {
 	p.queued.Add(-topics.SizeOf(m))
-	c.Forward(actor.RefOf[any](p.sys, p.to))
+	c.Proto().Forward(p.to) // without a ref, which would ask for the registration of each type
 	return nil
 }

@@ -23,7 +23,7 @@ func Publish[M any](c *Client, t pubsub.Topic[M], m M) { PublishIn(context.Backg
 // publishes even if ctx is done.
 func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
 	header, end := topics.StartSpan(ctx, c.sys, t.Name(), m)
-	msg, err := topics.Encode(m, isJSON(t))
+	msg, err := topics.Encode(c.sys, m, isJSON(t))
 	defer end(err)
 	if err != nil {
 		c.sys.DeadLetter(viaGateway(c.gateway.Load().PID, "publish", t.Name()), nil, m, err)

@@ -1,8 +1,6 @@
 // Package pubsub provides distributed publish-subscribe. A message that is published on one node
 // reaches the subscribers of its topic on all nodes of the cluster.
 //
-//	var _ = remote.RegisterType[Price]("shop.Price") // unless it is a protobuf message
-//
 //	var Prices = pubsub.NewTopic[Price]("prices")
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
@@ -19,7 +17,7 @@
 // [Router] distributes messages among them.
 //
 // [Topic.Listen] reads a topic in a range loop, without an actor. [NewJSONTopic] declares a topic
-// that gives each subscriber its own copy of a message, whose type needs no registration.
+// that gives each subscriber its own copy of a message.
 //
 // # Concurrency
 //

@@ -256,7 +256,6 @@ func TestDecodesOnceUnlessSubscribersWouldShareMemory(t *testing.T) {
 		wantDecodings[[2]struct{ X float64 }](k, 1)
 		wantDecodings[[]int](k, 2)
 		wantDecodings[map[string]int](k, 2)
-		wantDecodings[any](k, 2)
 		wantDecodings[[2]struct{ X *int }](k, 2)
 	})
 }

@@ -7,19 +7,18 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
-// NewJSONTopic is like [NewTopic], but the topic encodes its messages with encoding/json. M
-// therefore needs neither remote.RegisterType nor a codec on nodes and clients. Each subscriber receives
-// its own copy. All publishers and subscribers of a name must use the same constructor.
+// NewJSONTopic is like [NewTopic], but the publisher encodes each message, and each subscriber receives its
+// own copy. M follows the rules for plain values, and must not be an interface; see remote.RegisterType. Gateways
+// need not know it. All publishers and subscribers of a name must use the same constructor.
 //
-// The type of a message does not travel with it. As in encoding/json, a subscriber ignores the fields that
-// its M lacks and leaves the missing ones zero, even if the publisher's M is an unrelated type.
+// The name of M does not travel with a message, so a subscriber may use another type with more or fewer
+// fields. If each type lacks a field of the other, the message fails with actor.ErrMessageType.
 //
 // A node decodes a message once for all its subscribed actors if M consists only of booleans, numbers,
 // strings, time.Time, and arrays and structs of these. Any other M is decoded once per subscriber.
 //
-// Messages sent through a [Router] or to a [Member] are ordinary actor messages, and still need
-// remote.RegisterType to reach another node. A gateway does not decode what its clients publish, so a ref
-// in it to an actor of the client works only on that gateway.
+// Messages sent through a [Router] or to a [Member] are ordinary actor messages. A gateway does not
+// decode what its clients publish, so a ref in it to an actor of the client works only on that gateway.
 func NewJSONTopic[M any](name string) Topic[M] { return Topic[M]{name: name, json: true} }
 
 // decoderKey identifies the subscriptions of a local actor to one topic.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
 	"strings"
 
 	"github.com/pando-go/pando/actor"
@@ -16,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/remote/msgtype"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -41,8 +43,12 @@ type Topic[M any] struct {
 }
 
 // NewTopic returns the topic with the given name; see [ErrBadName] for the limits. The name alone
-// identifies a topic, so use it with one M only.
-func NewTopic[M any](name string) Topic[M] { return Topic[M]{name: name} }
+// identifies a topic, so use it with one M only. If M is an interface, its implementations need
+// remote.RegisterType. A gateway decodes what it forwards, so its program must have a topic of type M too.
+func NewTopic[M any](name string) Topic[M] {
+	msgtype.Declare(reflect.TypeFor[M]())
+	return Topic[M]{name: name}
+}
 
 // Name returns the topic's name.
 func (t Topic[M]) Name() string { return t.name }
@@ -94,9 +100,9 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	return h.unsubscribe(who.String(), who.PID(), t.name)
 }
 
-// Publish sends a message to the subscribers on all nodes. A message that is too large to send, or whose
-// type is not registered, becomes a dead letter on this node. A JSON topic returns actor.ErrNotPortable
-// if it cannot encode the message.
+// Publish sends a message to the subscribers on all nodes. It returns actor.ErrNotPortable if the message's type
+// cannot travel, or a JSON topic cannot encode it. A message that is too large to send becomes a dead letter on
+// this node.
 //
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
 // it knows those of the other nodes. It then sends them in order. Further messages become dead letters,
@@ -117,7 +123,7 @@ func (t Topic[M]) publish(n *clusterd.Node, m M, header map[string]string) error
 	if err != nil {
 		return err
 	}
-	msg, err := topics.Encode(m, t.json)
+	msg, err := topics.Encode(h.sys, m, t.json)
 	if err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}

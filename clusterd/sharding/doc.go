@@ -4,8 +4,6 @@
 //
 //	type Join struct{ User string }
 //
-//	var _ = remote.RegisterType[Join]("chat.Join")
-//
 //	var Room = actor.NewKind("room", func(id string) actor.Behavior[Join] { return &room{} })
 //
 //	node, err := clusterd.Start(ctx, clusterd.Config{
@@ -103,7 +101,7 @@
 // # Limits
 //
 // In-memory state does not survive a crash. Children, stashed messages, timers and watches do not move.
-// A queued message whose type is not registered becomes a dead letter, with a warning. Asks that wait
+// A message to Context.Self that cannot travel becomes a dead letter, with a warning. Asks that wait
 // for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move. A leaving node waits only a
 // limited time for a full link, and then loses what it has not sent, with a warning.
 //

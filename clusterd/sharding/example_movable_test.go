@@ -9,12 +9,9 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/remote"
 )
 
 type AddToBasket struct{ Item string }
-
-var _ = remote.RegisterType[AddToBasket]("shop.AddToBasket")
 
 // basket keeps its items in State, which moves with it.
 type basket struct{ sharding.Movable[[]string] }

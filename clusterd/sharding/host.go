@@ -2,6 +2,7 @@ package sharding
 
 import (
 	"fmt"
+	"reflect"
 	"strconv"
 
 	"github.com/pando-go/pando/actor"
@@ -9,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/remote/msgtype"
 )
 
 // serviceName is the name under which the services of all nodes find each other.
@@ -64,6 +66,7 @@ func (h hostService[M]) install(n node) error {
 	if h.kind.New == nil {
 		return fmt.Errorf("sharding: kind %q has no constructor", h.kind.Name)
 	}
+	msgtype.Declare(reflect.TypeFor[M]()) // the kind may be a literal
 	opts, err := applyOptions(h.kind.Name, h.opts)
 	if err != nil {
 		return err

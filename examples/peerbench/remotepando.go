@@ -11,11 +11,6 @@ import (
 	"github.com/pando-go/pando/remote"
 )
 
-var (
-	_ = remote.RegisterType[plainLoad]("peerbench.Load")
-	_ = remote.RegisterType[pandoOrder]("peerbench.Order")
-)
-
 // pandoVariant selects the encoding, and the transport options that differ from the defaults.
 type pandoVariant struct{ tls, noPoll, plain bool }
 

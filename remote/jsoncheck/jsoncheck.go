@@ -9,17 +9,27 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"unicode"
 
 	"google.golang.org/protobuf/proto"
 )
 
 // Type returns an error that names the offending field if values of t would lose data when they are encoded
-// and decoded again. addressable says that the encoder gets a pointer to the value. Type is safe for
-// concurrent use.
+// and decoded again. addressable says that the encoder gets a pointer to the value. Type checks each type
+// once, and is safe for concurrent use.
 func Type(t reflect.Type, addressable bool) error {
-	return checker{}.check(usage{t, addressable}, t.String())
+	u := usage{t, addressable}
+	result, ok := results.Load(u)
+	if !ok {
+		result, _ = results.LoadOrStore(u, checker{}.check(u, t.String()))
+	}
+	err, _ := result.(error)
+	return err
 }
+
+// results caches the errors of Type, by usage.
+var results sync.Map
 
 // usage is a type in a particular position. The position matters because
 // encoding/json skips pointer methods of unaddressable values, as in maps.

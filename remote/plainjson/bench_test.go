@@ -54,10 +54,7 @@ func messages(sys *actor.System) map[string]any {
 
 func TestTypicalMessagesNeedNoFallback(t *testing.T) {
 	for name, m := range messages(newSystem(t)) {
-		data, ok := appendPlain(nil, m)
-		if !ok {
-			t.Fatalf("%s: the encoder gave up", name)
-		}
+		data := compareEncoding(t, m)
 		_ = UnmarshalFunc(data, reflect.New(reflect.TypeOf(m)).Interface(), func(rest []byte, _ any) error {
 			t.Errorf("%s: the decoder left %s", name, rest)
 			return nil
@@ -89,7 +86,11 @@ func BenchmarkUnmarshal(b *testing.B) {
 	sys := newSystem(b)
 	for name, m := range messages(sys) {
 		data := compareEncoding(b, m)
-		for codec, decode := range map[string]func([]byte, any) error{"plainjson": Unmarshal, "json": json.Unmarshal} {
+		for codec, decode := range map[string]func([]byte, any) error{
+			"plainjson": func(data []byte, v any) error { _, err := Unmarshal(data, v); return err },
+			"stored":    unmarshalStored,
+			"json":      json.Unmarshal,
+		} {
 			b.Run(name+"/"+codec, func(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {

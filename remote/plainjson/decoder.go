@@ -22,17 +22,23 @@ func decodePlain(data []byte, s *schema, v reflect.Value) (rest []byte, ok bool)
 	if s.isAllOpaque() {
 		return nil, false
 	}
-	d := decoder{lexer: lexer{data: data}, budget: newBudget(len(data))}
+	d := decoder{lexer: lexer{data: data}, budget: newBudget(len(data)), maxDepth: shallowDepth}
 	ok = d.value(s, v, 0) && d.atEnd()
 	return d.rest, ok
 }
 
-// decoder is the state of [decodePlain]. Each method consumes a value, and returns false to give up.
+// decoder is the state of [decodePlain], or of [Unmarshal] if its lexer is extended. Each method consumes a value,
+// and returns false to give up.
 type decoder struct {
 	lexer
 	budget
-	rest  []byte     // the document without its plain values
-	spare entrySpace // of the last map, for the next one of its type
+	maxDepth int
+	spare    entrySpace // of the last map, for the next one of its type
+
+	rest []byte // for decodePlain: the document without its plain values
+
+	failure        // for Unmarshal
+	dropped string // for Unmarshal: a field that the type lacks
 }
 
 // entrySpace holds the key and the value of a map's entry while they are decoded.
@@ -41,26 +47,28 @@ type entrySpace struct {
 	key, elem reflect.Value
 }
 
-func (d *decoder) value(s *schema, v reflect.Value, depth int) bool {
-	switch {
-	case depth > maxDepth:
-		return false
-	case s.opaque:
+func (d *decoder) value(s *schema, v reflect.Value, depth int) (ok bool) {
+	start := d.pos
+	switch kind := v.Kind(); {
+	case depth > d.maxDepth:
+		return d.check(errTooDeep)
+	case s.opaque && !d.extended:
 		return d.postpone()
+	case s.custom && d.extended:
 	case s.isTime:
-		return d.time(v)
+		ok = d.time(v)
 	case s.isRef:
-		return d.ref(v)
+		ok = d.ref(v)
+	case kind == reflect.Struct:
+		ok = d.object(s, v, depth+1)
+	case kind == reflect.Array:
+		ok = d.list(s, v, depth+1)
+	case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Map:
+		ok = d.nullable(s, v, depth+1)
+	default:
+		ok = d.scalar(v)
 	}
-	switch v.Kind() {
-	case reflect.Struct:
-		return d.object(s, v, depth+1)
-	case reflect.Array:
-		return d.list(s, v, depth+1)
-	case reflect.Pointer, reflect.Slice, reflect.Map:
-		return d.nullable(s, v, depth+1)
-	}
-	return d.scalar(v)
+	return ok || d.extended && d.err == nil && d.unusual(s, v, start)
 }
 
 // postpone leaves the next value to encoding/json, which also validates it.
@@ -72,7 +80,7 @@ func (d *decoder) postpone() bool {
 
 // enclose adds punctuation to the remaining document, if values of s have a part in it.
 func (d *decoder) enclose(s *schema, text string) {
-	if s.holdsOpaque {
+	if s.holdsOpaque && !d.extended {
 		d.rest = append(d.rest, text...)
 	}
 }
@@ -98,14 +106,20 @@ func (d *decoder) object(s *schema, v reflect.Value, depth int) bool {
 	}
 	d.enclose(s, "{")
 	var seen fieldSet
+	var dropped string
 	for more := d.peek() != '}'; more; more = d.accept(',') {
+		start := d.pos
 		f := d.fieldName(s, seen.next)
-		if f == nil || !seen.add(f.position) || !d.field(f, v, depth) {
+		ok := f != nil
+		if !ok && d.extended {
+			f, ok = d.otherMember(s, start, &dropped)
+		}
+		if !ok || f != nil && (!seen.add(f.position) || !d.field(f, v, depth)) {
 			return false
 		}
 	}
 	d.enclose(s, "}")
-	return d.accept('}')
+	return d.accept('}') && (dropped == "" || d.allowDropping(s, v, &seen, dropped))
 }
 
 // fieldName consumes the exact name of a field and its colon, or returns nil. It tries the field at the expected
@@ -122,11 +136,11 @@ func (d *decoder) fieldName(s *schema, expected int) *field {
 
 // field decodes the value of f into the struct v.
 func (d *decoder) field(f *field, v reflect.Value, depth int) bool {
-	if f.quoted || f.schema.holdsOpaque {
+	if (f.quoted || f.schema.holdsOpaque) && !d.extended {
 		d.rest = append(separate(d.rest), f.key...)
-	}
-	if f.quoted {
-		return d.postpone()
+		if f.quoted {
+			return d.postpone()
+		}
 	}
 	for _, i := range f.index {
 		if v.Kind() == reflect.Pointer { // an embedded pointer
@@ -137,24 +151,42 @@ func (d *decoder) field(f *field, v reflect.Value, depth int) bool {
 		}
 		v = v.Field(i)
 	}
-	return d.value(f.schema, v, depth)
+	if f.stringified {
+		return d.stringified(f.schema, v) || d.failIn(f)
+	}
+	return d.value(f.schema, v, depth) || d.failIn(f)
 }
 
-// fieldSet detects repeated fields, whose values encoding/json would merge.
+// fieldSet holds the positions of the fields of an object. It detects repeated ones, whose values encoding/json
+// would merge.
 type fieldSet struct {
-	next int    // the position after the highest one in the set
-	bits uint64 // the positions, modulo 64
+	next int    // the position after the last one that was added
+	low  uint64 // the first 64 positions
+	high []bool // the others
 }
 
-// add returns false if the position may be in the set already.
+// add returns false if the position is in the set already.
 func (s *fieldSet) add(position int) bool {
-	bit := uint64(1) << (position % 64)
-	isNew := position >= s.next || s.bits&bit == 0
-	s.next, s.bits = max(s.next, position+1), s.bits|bit
+	isNew := !s.has(position)
+	if s.next = position + 1; position < 64 {
+		s.low |= 1 << position
+		return isNew
+	}
+	if position >= len(s.high) {
+		s.high = append(s.high, make([]bool, 2*position-len(s.high))...)
+	}
+	s.high[position] = true
 	return isNew
 }
 
-// list decodes a slice, or an array of exactly the right length.
+func (s *fieldSet) has(position int) bool {
+	if position < 64 {
+		return s.low&(1<<position) != 0
+	}
+	return position < len(s.high) && s.high[position]
+}
+
+// list decodes a slice, or an array of the right length. The sender of an extended document may have a shorter array.
 func (d *decoder) list(s *schema, v reflect.Value, depth int) bool {
 	if !d.accept('[') {
 		return false
@@ -177,7 +209,7 @@ func (d *decoder) list(s *schema, v reflect.Value, depth int) bool {
 		v.Set(s.emptySlice)
 	}
 	d.enclose(s, "]")
-	return n == v.Len() && d.accept(']')
+	return (n == v.Len() || d.extended) && d.accept(']')
 }
 
 func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
@@ -197,7 +229,7 @@ func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
 	entry := d.takeEntrySpace(s)
 	for more := true; more; more = d.accept(',') {
 		entry.elem.SetZero()
-		if !d.key(entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.reserveEntry(s, v.Len()) {
+		if !d.key(s, entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.reserveEntry(s, v.Len()) {
 			return false
 		}
 		v.SetMapIndex(entry.key, entry.elem)
@@ -230,8 +262,11 @@ func (d *decoder) takeEntrySpace(s *schema) (entry entrySpace) {
 	return entry
 }
 
-// key decodes a string, or an integer in quotes.
-func (d *decoder) key(v reflect.Value) bool {
+// key decodes a key of the map s. An integer is in quotes.
+func (d *decoder) key(s *schema, v reflect.Value) bool {
+	if s.textKeys {
+		return d.textKey(v)
+	}
 	if v.Kind() == reflect.String {
 		return d.scalar(v)
 	}

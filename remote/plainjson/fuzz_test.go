@@ -91,7 +91,7 @@ func FuzzAgreesWithJSON(f *testing.F) {
 
 func TestFuzzedTypesReachTheirPaths(t *testing.T) {
 	plain, mixed := schemaOf(reflect.TypeFor[allPlain]()), schemaOf(reflect.TypeFor[mixed]())
-	if !plain.encodable {
+	if plain.holdsOpaque {
 		t.Error("allPlain is left to encoding/json")
 	}
 	if mixed.opaque || !mixed.holdsOpaque {

@@ -142,6 +142,10 @@ var (
 	tags     = []string{"", "", "", "", "", "", ",omitempty", ",omitempty", ",omitzero", ",omitzero", ",omitempty,omitzero", ",string", "-", "a<é&", "same",
 		",case:strict", ",embed", ",inline", ",format:unix", ",", ",,omitempty", ",omitempty,", ", omitempty", "-,omitzero", "a b", "$.:[{"}
 
+	losslessTypes = append(typesOf(&spy{}, oddZero{}, netip.Addr{}, withRef{}, allPlain{}, directory{}, shadowing{}, 0.0), reflect.TypeFor[any]())
+	losslessKeys  = typesOf("", "", namedText(""), 0, uint16(0), time.Second, time.Time{}, netip.Addr{}, 0.0)
+	losslessTags  = []string{"", "", "", "", ",omitempty", ",omitzero", ",string", ",string,omitempty", "-", "a<é&", "same"}
+
 	pieces = []string{"a", "Value", "plain text, over a word", "é", "😀", "日本語", "€–", "\n", "\t", `"`, `\`, "/", "\x00", "\x1f", "\x7f", "<", ">", "&", "{",
 		"\u2028", "\u2029", "\ufffd", "\xff", "\xc3", "\xed\xa0\x80", "null", "2", "#", "=", "]"}
 	floats = []float64{math.Copysign(0, -1), 1e-7, 1e-6, 9.999999e-7, 1e-5, 1e20, 1e21, 9.9999999e20, 5e-324, math.MaxFloat32, 0.1, 100}
@@ -159,11 +163,12 @@ var (
 // generator makes random types, values and documents.
 type generator struct {
 	*rand.Rand
-	sys *actor.System
+	sys      *actor.System
+	lossless bool // its marshalers and tags lose nothing, and its values include those that standard JSON lacks
 }
 
 func newGenerator(sys *actor.System, seed uint64) generator {
-	return generator{rand.New(rand.NewPCG(seed, 0)), sys}
+	return generator{Rand: rand.New(rand.NewPCG(seed, 0)), sys: sys}
 }
 
 func newSystem(t testing.TB) *actor.System {
@@ -179,6 +184,10 @@ func newSystem(t testing.TB) *actor.System {
 func pick[T any](g generator, from []T) T { return from[g.IntN(len(from))] }
 
 func (g generator) typ(depth int) reflect.Type {
+	unusualTypes, keyTypes, tags := unusualTypes, keyTypes, tags
+	if g.lossless {
+		unusualTypes, keyTypes, tags = losslessTypes, losslessKeys, losslessTags
+	}
 	switch n := g.IntN(12); {
 	case n == 0:
 		return pick(g, unusualTypes)
@@ -218,8 +227,13 @@ func (g generator) fill(v reflect.Value, depth int) {
 		if g.IntN(8) == 0 {
 			*p = time.Time{}.In(time.FixedZone("", 3600)) // zero only by its method
 		}
+		if g.lossless && g.IntN(4) == 0 {
+			*p = time.Unix(int64(g.Uint64())>>g.IntN(32), 999999999).In(p.Location())
+		}
+	case *netip.Addr:
+		*p = netip.AddrFrom4([4]byte{10, 0, 0, byte(g.Uint32())})
 	case *actor.Ref[int]:
-		*p = actor.EntityRef[int](g.sys, "kind", g.text())
+		*p = actor.EntityRef[int](g.sys, "kind", "id"+g.text())
 	case *json.Number:
 		*p = pick(g, []json.Number{"0", "-1.50", "1e400", "x"})
 	case *json.RawMessage:
@@ -245,6 +259,9 @@ func (g generator) fillByKind(v reflect.Value, depth int) {
 		v.SetUint(g.Uint64() >> g.IntN(64))
 	case v.CanFloat():
 		v.SetFloat(pick(g, []float64{math.Ldexp(g.NormFloat64(), g.IntN(260)-125), g.NormFloat64(), pick(g, floats), -pick(g, floats)}))
+		if g.lossless && g.IntN(3) == 0 {
+			v.SetFloat(pick(g, []float64{math.NaN(), math.Inf(1), math.Inf(-1)}))
+		}
 	case kind == reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
 		g.fill(v.Elem(), depth)

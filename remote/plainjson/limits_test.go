@@ -15,15 +15,15 @@ func TestKeepsLimitOfNesting(t *testing.T) {
 	nest := func(open, middle, end string, depth int) []byte {
 		return []byte(strings.Repeat(open, depth) + middle + strings.Repeat(end, depth))
 	}
-	for _, depth := range []int{maxDepth / 2, maxDepth, maxDepth + 1, maxJSONDepth, maxJSONDepth + 1} {
+	for _, depth := range []int{shallowDepth / 2, shallowDepth, shallowDepth + 1, maxJSONDepth, maxJSONDepth + 1} {
 		compareDecoding(t, reflect.TypeFor[branch](), nest(`{"Next":`, "null", "}", depth))
 		compareDecoding(t, reflect.TypeFor[directory](), nest(`{"a":`, "null", "}", depth))
 		compareDecoding(t, reflect.TypeFor[nested](), nest("[", "", "]", depth))
 		compareDecoding(t, reflect.TypeFor[struct{ A json.RawMessage }](), fmt.Appendf(nil, `{"A":%s}`, nest("[", "", "]", depth-1)))
 	}
-	d := decoder{lexer: lexer{data: nest("[", "", "", 1<<20)}, budget: newBudget(1 << 20)}
-	if d.value(schemaOf(reflect.TypeFor[nested]()), reflect.ValueOf(new(nested)).Elem(), 0) || d.pos > maxDepth+1 {
-		t.Errorf("followed %d brackets, want at most %d", d.pos, maxDepth+1)
+	d := decoder{lexer: lexer{data: nest("[", "", "", 1<<20)}, budget: newBudget(1 << 20), maxDepth: shallowDepth}
+	if d.value(schemaOf(reflect.TypeFor[nested]()), reflect.ValueOf(new(nested)).Elem(), 0) || d.pos > shallowDepth+1 {
+		t.Errorf("followed %d brackets, want at most %d", d.pos, shallowDepth+1)
 	}
 }
 
@@ -93,7 +93,7 @@ func TestMemoryOfHostileInput(t *testing.T) {
 			"wrong type": test.start + last + "1.5" + end,
 		} {
 			schemaOf(test.typ) // once for each type
-			got, base := allocated(Unmarshal, test.typ, []byte(data)), allocated(json.Unmarshal, test.typ, []byte(data))
+			got, base := allocated(unmarshalStored, test.typ, []byte(data)), allocated(json.Unmarshal, test.typ, []byte(data))
 			if limit := base + 16<<10 + 50*int64(len(data)); got > limit {
 				t.Errorf("%v, %s %.20q: allocated %d bytes, want at most %d; encoding/json needs %d", test.typ, name, data, got, limit, base)
 			}
@@ -117,7 +117,7 @@ func TestSlicesAreNoLargerThanThoseOfJSON(t *testing.T) {
 		if givesUp(reflect.TypeFor[[][]int64](), data) {
 			t.Errorf("%s: gave up", element)
 		}
-		if got, limit := bytesOf(Unmarshal, data), bytesOf(json.Unmarshal, data)+1<<10; got > limit {
+		if got, limit := bytesOf(unmarshalStored, data), bytesOf(json.Unmarshal, data)+1<<10; got > limit {
 			t.Errorf("%s: got %d bytes, want at most %d", element, got, limit)
 		}
 	}

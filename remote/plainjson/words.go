@@ -44,16 +44,14 @@ func literalLen(b []byte) (n int, ascii bool) {
 
 // unescapedLen is like literalLen, but also stops at the other bytes that json.Marshal may escape: <, >, &, and
 // the first byte of U+2028 and U+2029.
-func unescapedLen(b []byte) (n int, ascii bool) {
-	var union uint64
-	for ; ; n += 8 {
+func unescapedLen(b []byte) int {
+	for n := 0; ; n += 8 {
 		w := firstWord(b[n:])
-		union |= w
 		// Two characters that differ in one bit share a comparison.
 		quoteOrAmpersand := maskEqual(w|('"'^'&')*lowBits, '&')
 		angleBracket := maskEqual(w|('<'^'>')*lowBits, '>')
 		if mask := maskLess(w, ' ') | quoteOrAmpersand | angleBracket | maskEqual(w, '\\') | maskEqual(w, 0xE2); mask != 0 {
-			return n + bits.TrailingZeros64(mask)/8, union&highBits == 0
+			return n + bits.TrailingZeros64(mask)/8
 		}
 	}
 }

@@ -32,9 +32,6 @@ var (
 	_ = remote.RegisterType[Goal]("manual.Goal")
 	_ = remote.RegisterType[GetGoals]("manual.GetGoals")
 	_ = remote.RegisterType[GetViewers]("manual.GetViewers")
-	_ = remote.RegisterType[SumGoals]("manual.SumGoals")
-	_ = remote.RegisterType[PriceChanged]("manual.PriceChanged")
-	_ = remote.RegisterType[ShowPrice]("manual.ShowPrice")
 )
 
 type matchState struct {

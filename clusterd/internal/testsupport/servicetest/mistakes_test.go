@@ -28,8 +28,6 @@ func (*careless) Receive(c *actor.Context[any], m any) error {
 	switch m {
 	case "return an error":
 		return errSoldOut
-	case "reply with an error":
-		c.Reply(errSoldOut)
 	case "panic":
 		faultyLine()
 	}
@@ -106,19 +104,6 @@ func TestUndecodablePublicationIsAWarning(t *testing.T) {
 		time.Sleep(time.Second)
 		if lines := log.with(""); len(lines) != 1 || !strings.Contains(lines[0], "cannot unmarshal string") {
 			k.T.Errorf("got %q, want one warning with the decoder's error", lines)
-		}
-	})
-}
-
-func TestReplyWithAnErrorPointsToFail(t *testing.T) {
-	withCareless(t, func(k *clustertest.Kit, far actor.Ref[any], _ *warnings) {
-		_, err := actor.Ask[int](k.T.Context(), far.With("reply with an error").Within(time.Minute))
-		if text := fmt.Sprint(err); !strings.Contains(text, "call Fail") || strings.Contains(text, "RegisterType") {
-			k.T.Errorf("got %v, want the advice to call Fail", err)
-		}
-		near := sharding.Ref(k.Node(1), carelessKind, idsOn(k, 1, "careless", 1)[0])
-		if _, err := actor.Ask[int](k.T.Context(), near.With("reply with an error")); !strings.Contains(fmt.Sprint(err), "call Fail") {
-			k.T.Errorf("on the same node: got %v, want the advice to call Fail", err)
 		}
 	})
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -79,22 +78,15 @@ func mustAsk[R, M any](k *clustertest.Kit, to actor.Ref[M], m M) R {
 	return reply
 }
 
-type gaugeState struct {
-	Lowest float64
-	Notes  string
-}
+type gaugeState struct{ Next *gaugeState }
 
 // gauges take the names of states that cannot move.
 var gauges = statefulKind("gauge", func(c *actor.Context[string], s *gaugeState, m string) {
 	switch m {
-	case "infinity":
-		s.Lowest = math.Inf(1)
-	case "NaN":
-		s.Lowest = math.NaN()
+	case "cycle":
+		s.Next = s
 	case "reset":
 		*s = gaugeState{}
-	case "large":
-		s.Notes = strings.Repeat("x", 17<<20)
 	}
 	c.Reply(true)
 })
@@ -107,26 +99,22 @@ func runUntilStopped(n *clusterd.Node) error {
 }
 
 func TestRunReportsAFailedSnapshot(t *testing.T) {
-	for state, remedy := range map[string]string{"infinity": "keep NaN, infinity", "NaN": "keep NaN, infinity", "large": "divide it"} {
-		t.Run(state, func(t *testing.T) {
-			var log warnings
-			clustertest.Run(t, 2, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
-				time.Sleep(time.Second)
-				leaver, id := k.Node(1), idsOn(k, 1, "gauge", 1)[0]
-				mustAsk[bool](k, gauges.Ref(leaver.System(), id), state)
-				err := runUntilStopped(leaver)
-				if text := fmt.Sprint(err); !strings.Contains(text, `kind "gauge"`) || !strings.Contains(text, remedy) || !errors.Is(err, leaver.Err()) {
-					k.T.Errorf("Run returned %v and Err %v, want the kind and %q in both", err, leaver.Err(), remedy)
-				}
-				if err := leaver.Close(); err != nil || !errors.Is(leaver.Healthy(), clusterd.ErrStopped) {
-					k.T.Errorf("Close returned %v and Healthy %v, want nil and ErrStopped", err, leaver.Healthy())
-				}
-				if time.Sleep(time.Minute); !k.Node(2).MayAct() || len(log.with("without leaving")) > 0 {
-					k.T.Error("the leave did not finish")
-				}
-			})
-		})
-	}
+	var log warnings
+	clustertest.Run(t, 2, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
+		time.Sleep(time.Second)
+		leaver, id := k.Node(1), idsOn(k, 1, "gauge", 1)[0]
+		mustAsk[bool](k, gauges.Ref(leaver.System(), id), "cycle")
+		err := runUntilStopped(leaver)
+		if text := fmt.Sprint(err); !strings.Contains(text, `kind "gauge"`) || !strings.Contains(text, "cyclic") || !errors.Is(err, leaver.Err()) {
+			k.T.Errorf("Run returned %v and Err %v, want the kind and the cause in both", err, leaver.Err())
+		}
+		if err := leaver.Close(); err != nil || !errors.Is(leaver.Healthy(), clusterd.ErrStopped) {
+			k.T.Errorf("Close returned %v and Healthy %v, want nil and ErrStopped", err, leaver.Healthy())
+		}
+		if time.Sleep(time.Minute); !k.Node(2).MayAct() || len(log.with("without leaving")) > 0 {
+			k.T.Error("the leave did not finish")
+		}
+	})
 }
 
 func TestOnlyALocalLeaveReportsAFailedSnapshot(t *testing.T) {
@@ -168,7 +156,7 @@ func TestOnlyALocalLeaveReportsAFailedSnapshot(t *testing.T) {
 			clustertest.Run(t, tt.nodes, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
 				time.Sleep(time.Second)
 				for _, id := range idsOn(k, 1, "gauge", 20) {
-					mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "NaN")
+					mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "cycle")
 				}
 				tt.stop(k)
 				<-k.Node(1).Done()
@@ -188,7 +176,7 @@ func TestFailedSnapshotsObeyTheLimitsOfTheLog(t *testing.T) {
 	clustertest.Run(t, 2, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
 		time.Sleep(time.Second)
 		for _, id := range idsOn(k, 1, "gauge", 100) {
-			mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "NaN")
+			mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "cycle")
 		}
 		closeNode(k, 1)
 		if each, sum := log.with("entity moved without its state"), log.with("count=100"); len(each) != throttle.Burst || len(sum) != 1 {
@@ -230,9 +218,9 @@ func TestRestoreWarnsOncePerKindOfAnUnknownField(t *testing.T) {
 		Count, Total int
 		Lines        []line
 	}
-	type renamed struct {
+	type removed struct {
 		Count int
-		Lines []struct{ Item, Remark string }
+		Lines []struct{ Item string }
 	}
 	old := statefulKind("cart", func(c *actor.Context[int], s *before, m int) {
 		s.Count, s.Lines = s.Count+m, []line{{"tea", "green"}}
@@ -244,7 +232,7 @@ func TestRestoreWarnsOncePerKindOfAnUnknownField(t *testing.T) {
 	}{
 		"same":    {old, 0},
 		"added":   {statefulKind("cart", func(c *actor.Context[int], s *added, _ int) { c.Reply(s.Count) }), 0},
-		"renamed": {statefulKind("cart", func(c *actor.Context[int], s *renamed, _ int) { c.Reply(s.Count) }), 1},
+		"removed": {statefulKind("cart", func(c *actor.Context[int], s *removed, _ int) { c.Reply(s.Count) }), 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var log warnings
@@ -261,7 +249,7 @@ func TestRestoreWarnsOncePerKindOfAnUnknownField(t *testing.T) {
 						k.T.Errorf("cart %s has the count %d, want 7", id, count)
 					}
 				}
-				if all, named := log.with(""), log.with(`kind=cart error="json: unknown field \"Note\""`); len(all) != tt.want || len(named) != tt.want {
+				if all, named := log.with(""), log.with("kind=cart field=Note"); len(all) != tt.want || len(named) != tt.want {
 					k.T.Errorf("got warnings %q, want %d with the kind and the field", all, tt.want)
 				}
 			})

@@ -1,0 +1,101 @@
+// Package msgtype is support code for Pando's own packages; applications do not need it. It records the Go types
+// that a process has declared as the message type of a kind, topic, actor or ref, or as the reply of an ask. These
+// travel between nodes without registration.
+//
+// All functions are safe for concurrent use.
+package msgtype
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"github.com/pando-go/pando/remote/jsoncheck"
+)
+
+// Type is a declared type.
+type Type struct {
+	// Go is the type itself.
+	Go reflect.Type
+	// WireName is "json:" and the type's name with the import paths of its packages, as in
+	// "json:[]example.com/shop.Order".
+	WireName string
+	// Check returns an error that names a field if JSON would lose a part of the type's values.
+	Check func() error
+
+	ambiguous atomic.Bool
+}
+
+// Ambiguous reports whether another declared type has the same WireName, as types inside two functions can.
+func (t *Type) Ambiguous() bool { return t.ambiguous.Load() }
+
+var (
+	types     sync.Map   // *Type by reflect.Type
+	byName    sync.Map   // *Type by its name with import paths
+	byPrinted sync.Map   // *Type by the name that Go prints; nil if several have it
+	declareMu sync.Mutex // serializes the writers of the maps
+)
+
+// Declare records t, which may be recorded already. It returns nil for an interface, whose values have other types.
+func Declare(t reflect.Type) *Type {
+	if t == nil || t.Kind() == reflect.Interface {
+		return nil
+	}
+	if known := Of(t); known != nil {
+		return known
+	}
+	declareMu.Lock()
+	defer declareMu.Unlock()
+	if known := Of(t); known != nil {
+		return known
+	}
+	name := strings.ReplaceAll(fullName(t), "encoding/json/jsontext.Value", "encoding/json.RawMessage") // an alias since Go 1.27
+	declared := &Type{Go: t, WireName: "json:" + name, Check: sync.OnceValue(func() error { return jsoncheck.Type(t, false) })}
+	if other, taken := byName.LoadOrStore(name, declared); taken {
+		other.(*Type).ambiguous.Store(true)
+		declared.ambiguous.Store(true)
+	}
+	if _, taken := byPrinted.LoadOrStore(t.String(), declared); taken {
+		byPrinted.Store(t.String(), nil)
+	}
+	types.Store(t, declared)
+	return declared
+}
+
+// Of returns the record of t, or nil if it is not declared.
+func Of(t reflect.Type) *Type { return load(&types, t) }
+
+// Lookup returns the declared type with a name, or nil. The name may also be the one that Go prints, such as
+// "shop.Order", if only one type has it. That is the usual name in a registration, which a rolling upgrade can
+// therefore add or remove.
+func Lookup(name string) *Type {
+	if t := load(&byName, name); t != nil {
+		return t
+	}
+	return load(&byPrinted, name)
+}
+
+func load(m *sync.Map, key any) *Type {
+	v, _ := m.Load(key)
+	t, _ := v.(*Type)
+	return t
+}
+
+// fullName is like t.String, but has import paths in place of the names of packages.
+func fullName(t reflect.Type) string {
+	switch kind := t.Kind(); {
+	case t.PkgPath() != "":
+		return t.PkgPath() + "." + t.Name()
+	case kind == reflect.Pointer:
+		return "*" + fullName(t.Elem())
+	case kind == reflect.Slice:
+		return "[]" + fullName(t.Elem())
+	case kind == reflect.Array:
+		return fmt.Sprintf("[%d]%s", t.Len(), fullName(t.Elem()))
+	case kind == reflect.Map:
+		return fmt.Sprintf("map[%s]%s", fullName(t.Key()), fullName(t.Elem()))
+	}
+	return t.String()
+}
