@@ -8,7 +8,7 @@ import (
 
 // TestSystemUpgradeActors rolls a cluster of plain actors on package app forward and back, while a client of
 // each build sends to them. The nodes have no store, so a state survives only by moving. No ask may fail. After
-// each step, the clients check every state and use the refs in it: see testdata/actors. The first new node waits
+// each step, the clients check the values in every state and use its refs: see testdata/actors. The first new node waits
 // until the cluster is finalized.
 func TestSystemUpgradeActors(t *testing.T) {
 	from, to := startParallel(t)

@@ -11,10 +11,12 @@ package main
 import (
 	"bufio"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log"
 	"os"
+	"reflect"
 	"slices"
 	"strings"
 	"sync"
@@ -36,10 +38,11 @@ const (
 )
 
 type (
-	// open gives an account the refs that it keeps. The reply is true.
+	// open gives an account the refs and the profile that it keeps. The reply is true.
 	open struct {
-		Mirror actor.Ref[any]
-		Clerks map[string]actor.Ref[any]
+		Mirror  actor.Ref[any]
+		Clerks  map[string]actor.Ref[any]
+		Profile profile
 	}
 	// deposit adds an amount to an account, which passes it on to its mirror and to Copy. The reply is the
 	// number of deposits.
@@ -82,6 +85,8 @@ func (a *account) Receive(c *actor.Context[any], m any) error {
 		c.Reply(len(a.State.Deposits))
 	case int64: // the account is a mirror or a copy
 		a.State.Deposits = append(a.State.Deposits, m)
+	case bool: // asks for a failure
+		c.Fail(&actor.Failure{Code: "refused", Text: "the account refuses"})
 	case visit:
 		c.Forward(a.State.Clerks[m.Address])
 	case read:
@@ -158,7 +163,7 @@ func openAccount(sys *actor.System, id string) *owner {
 		clerks[address], err = actor.ParseRef[any](sys, "pando://actors@"+address+"/clerk")
 		must(err)
 	}
-	expect(o.account, open{o.mirror, clerks}, true)
+	expect(o.account, open{o.mirror, clerks, newProfile()}, true)
 	return o
 }
 
@@ -177,11 +182,18 @@ func (o *owner) depositUntil(stop <-chan struct{}) {
 	}
 }
 
-// check uses each ref of the account's state.
+// check compares the profile in the account's state, uses each of its refs, and asks for a failure.
 func (o *owner) check() {
 	s := o.awaitDeposits(o.account)
 	if s.Mirror.String() != o.mirror.String() {
 		log.Fatalf("%v: got the mirror %v, want %v", o.account, s.Mirror, o.mirror)
+	}
+	if !reflect.DeepEqual(s.Profile, newProfile()) {
+		log.Fatalf("%v: got the profile %+v, want %+v", o.account, s.Profile, newProfile())
+	}
+	_, err := actor.Ask[bool](context.Background(), o.account.With(false).Within(patience))
+	if f, ok := errors.AsType[*actor.Failure](err); !ok || f.Code != "refused" {
+		log.Fatalf("%v: got %v, want a failure with its code", o.account, err)
 	}
 	o.awaitDeposits(s.Mirror)
 	o.awaitDeposits(o.copy)
