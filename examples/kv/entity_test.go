@@ -91,7 +91,7 @@ func withCapacity(t *testing.T, n int, level string, proxy bool, room func(i int
 			if err != nil {
 				t.Fatal(err)
 			}
-			r.cfg.Store = &store.Memory{Limit: room(i)}
+			r.cfg.Store, r.cfg.InMemory = &store.Memory{Limit: room(i)}, false
 			x.backend, services = r, []clusterd.Service{durable.Host(r.cfg, r.kind)}
 		}
 		nodes[i-1] = x
