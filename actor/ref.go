@@ -21,8 +21,7 @@ const EntityAddress = "pando"
 // the client is connected there. Its text on that gateway differs from that on other nodes, so an entity that
 // moves must keep the ref itself, and call String when it compares, as with [Gone].Ref.
 //
-// Typed entities and replicated data refuse to store refs, except inside a type with its own marshaler, from
-// which they are read back as the zero Ref.
+// Typed entities and replicated data refuse to store refs, except inside a type with its own marshaler.
 //
 // In JSON, a ref is the object {"$actor": TEXT}, and the zero Ref is {}. A ref that your own code decodes
 // acts like the zero Ref until it has passed [System.BindRefs].
