@@ -41,7 +41,7 @@ var echo = actor.NewKind("echo", func(id string) actor.Behavior[text] {
 var news = pubsub.NewTopic[text]("news")
 
 func nodes(int) clusterd.Config {
-	return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 8}, account), pubsub.Host(), client.Gateway()}}
+	return clusterd.Config{Services: []clusterd.Service{sharding.Host(echo), durable.Host(durable.Config{Shards: 8, InMemory: true}, account), pubsub.Host(), client.Gateway()}}
 }
 
 type dialer = func(ctx context.Context, address string) (net.Conn, error)
