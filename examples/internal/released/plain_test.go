@@ -116,13 +116,13 @@ type plainCluster struct {
 	received chan any
 	names    int // how many names of topics and entities are used
 
-	holders    actor.Kind[func()]
-	nextHolder actor.Behavior[func()] // the behavior of the entity that starts next
+	holders    actor.Kind[bool]
+	nextHolder actor.Behavior[bool] // the behavior of the entity that starts next
 }
 
 func runPlain(t *testing.T, f func(*plainCluster)) {
 	c := new(plainCluster)
-	c.holders = actor.NewKind("holder", func(string) actor.Behavior[func()] { return c.nextHolder })
+	c.holders = actor.NewKind("holder", func(string) actor.Behavior[bool] { return c.nextHolder })
 	clustertest.Run(t, 2, func(node int) clusterd.Config {
 		cfg := clusterd.Config{
 			Expose:   []string{"inbox"},
@@ -230,11 +230,14 @@ func publish[S, R any](c *plainCluster, sender func(string) pubsub.Topic[S], rec
 	must(c.T, sender(name).Publish(c.Node(1), m))
 }
 
-// holder is an entity that runs the functions that it receives.
-type holder[S any] struct{ sharding.Movable[S] }
+// holder is an entity that runs a function when it receives a message.
+type holder[S any] struct {
+	sharding.Movable[S]
+	run func()
+}
 
-func (*holder[S]) Receive(c *actor.Context[func()], f func()) error {
-	f()
+func (h *holder[S]) Receive(c *actor.Context[bool], _ bool) error {
+	h.run()
 	c.Reply(true)
 	return nil
 }
@@ -248,7 +251,8 @@ func withMovable[S any](c *plainCluster, node int, f func(*sharding.Movable[S]) 
 	h := new(holder[S])
 	c.nextHolder = h
 	var failure error
-	_, err := actor.Ask[bool](c.T.Context(), sharding.Ref(c.Node(node), c.holders, id).With(func() { failure = f(&h.Movable) }).Within(time.Minute))
+	h.run = func() { failure = f(&h.Movable) }
+	_, err := actor.Ask[bool](c.T.Context(), sharding.Ref(c.Node(node), c.holders, id).With(true).Within(time.Minute))
 	if err = errors.Join(err, failure); err != nil {
 		c.T.Fatalf("%s: %v", c.name, err)
 	}

@@ -156,7 +156,7 @@ type (
 		Cents  float64
 		UserId string
 		Note   string
-		Added  []int
+		Added  []int `json:",omitempty"` // otherwise it would count as the new name of Removed
 	}
 )
 
