@@ -32,6 +32,9 @@ var (
 	_ = remote.RegisterType[Goal]("manual.Goal")
 	_ = remote.RegisterType[GetGoals]("manual.GetGoals")
 	_ = remote.RegisterType[GetViewers]("manual.GetViewers")
+	_ = remote.RegisterType[ShowPrice]("manual.ShowPrice")
+	_ = remote.RegisterType[countShown]("manual.countShown")
+	_ = remote.RegisterType[breakDown]("manual.breakDown")
 )
 
 type matchState struct {
