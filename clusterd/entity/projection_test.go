@@ -369,6 +369,7 @@ func TestFeedSurvivesRestoreAndSnapshotTransfer(t *testing.T) {
 		c.awaitHealthy(2)
 		c.must(c.Node(1).Leave(c.Context()))
 		r.broken.Store(false)
+		advance(time.Minute) // the new primary may have failed at the record already
 		r.want(&c.user, "a bad c")
 		j.wantHistory(&c.user, "ada", "c")
 	})

@@ -308,7 +308,7 @@ func TestSystemFatalTaskEndsAsUnknown(t *testing.T) {
 		case err := <-outcomes:
 			c.wantError(err, entity.ErrUnknownOutcome)
 			c.must(differs("crashes", crashes, c.host.MaxCrashes))
-			c.eventually(func() error { return lacks(health.Findings(c.System()), `task doomed.fatal of "ada"`) })
+			c.eventually(func() error { return lacks(health.Findings(c.System()), "task doomed.fatal") })
 			return
 		case <-time.After(2 * time.Minute):
 			t.Fatalf("after %d crashes the task neither runs nor ends", crashes)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
+	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
@@ -14,6 +15,7 @@ import (
 // has lost another member, and needs it for a majority.
 func TestLeaverWaitsForItsPlacement(t *testing.T) {
 	dr := &Driver{self: 3, locals: make([]localShard, 2), routes: routes.New(2)}
+	dr.membership.Hosts = []planner.Host{{ID: 1}, {ID: 2}, {ID: 3, Leaving: true}}
 	dr.locals[0].primary.RoleChanged(multiraft.RoleChange{Role: multiraft.Replica})
 	dr.setRoute(multiraft.Route{Index: 1, Replicas: []uint64{1, 2, 3}})
 	mine, other := &durablepb.PlanRow{Members: []uint64{1, 2, 3}}, &durablepb.PlanRow{Shard: 1, Members: []uint64{2, 4, 5}}

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd"
@@ -20,6 +21,19 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/remote/memnet"
 )
+
+// account is a durable entity.
+type account struct{ sum wrapperspb.Int64Value }
+
+func (a *account) State() proto.Message { return &a.sum }
+
+func (a *account) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
+	a.sum.Value += m.Value
+	c.Reply(&a.sum)
+	return nil
+}
+
+var accounts = durable.NewKind("account", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &account{} })
 
 // storeSettings are the settings that both data services have. A nil store is in memory.
 type storeSettings struct {

@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
@@ -71,19 +70,6 @@ var number = actor.NewKind("number", func(string) actor.Behavior[*wrapperspb.Int
 		return nil
 	})()
 })
-
-// account is a durable entity.
-type account struct{ sum wrapperspb.Int64Value }
-
-func (a *account) State() proto.Message { return &a.sum }
-
-func (a *account) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
-	a.sum.Value += m.Value
-	c.Reply(&a.sum)
-	return nil
-}
-
-var accounts = durable.NewKind("account", func(string) durable.Behavior[*wrapperspb.Int64Value] { return &account{} })
 
 // pair is two nodes, the first of which sends to entities on the second.
 type pair struct {

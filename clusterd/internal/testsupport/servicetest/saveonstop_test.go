@@ -97,6 +97,7 @@ func shutDown(k *clustertest.Kit) {
 }
 
 func TestEntitiesSaveWhileTheLastNodesStop(t *testing.T) {
+	const inTurnInMemory = "in turn, with shards in memory" // shards on disks pause before the last node saves
 	stores := map[string]struct {
 		host func(durable.Config) clusterd.Service
 		save func(ctx context.Context, n *clusterd.Node, id string) error
@@ -125,7 +126,7 @@ func TestEntitiesSaveWhileTheLastNodesStop(t *testing.T) {
 		{"shutdown of one node", 1, 1, shutDown},
 		{"shutdown", 3, 3, shutDown},
 		{"together", 3, 3, closeEvery(0)},
-		{"nearly together", 3, 3, closeEvery(20 * time.Millisecond)},
+		{inTurnInMemory, 3, 3, closeEvery(20 * time.Millisecond)},
 		{"shutdown with savers elsewhere", 4, 3, shutDown},
 		{"savers elsewhere begin to leave first", 4, 3, func(k *clustertest.Kit) {
 			go closeNode(k, 4)
@@ -140,7 +141,9 @@ func TestEntitiesSaveWhileTheLastNodesStop(t *testing.T) {
 					if i > tt.hosts {
 						return []clusterd.Service{durable.Proxy(cfg, archives), savers}
 					}
-					cfg.Store = new(store.Memory)
+					if cfg.InMemory = tt.name == inTurnInMemory; !cfg.InMemory {
+						cfg.Store = new(store.Memory)
+					}
 					if tt.hosts < tt.nodes {
 						return []clusterd.Service{s.host(cfg)}
 					}
