@@ -67,8 +67,8 @@
 //
 // Connect ignores the last one. A node on PostgreSQL or without a store ignores it with a warning.
 //
-// PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds and
-// secrets are separated by commas or white space. White space around a value is ignored. An empty variable
+// PANDO_POSTGRES_FILE and PANDO_TOKEN_FILE name files that hold the values, and are read once. Seeds are
+// separated by commas or white space, and secrets by commas. White space around a value is ignored. An empty variable
 // counts as unset, but an empty PANDO_SEEDS or PANDO_POSTGRES never selects development mode.
 //
 // Values are not unquoted or expanded. A PANDO_DIR that is a URL, begins with a quote, ~ or $, or ends in a comment

@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/pando-go/pando/remote/textfile"
 )
@@ -56,6 +57,14 @@ func parseEnvironment(pairs []string) environment {
 	return env
 }
 
+// quotableName cuts a name at the first character that no variable has. After a mistyped "=", a secret follows.
+func quotableName(name string) string {
+	if i := strings.IndexFunc(name, func(r rune) bool { return r != '_' && !unicode.IsLetter(r) }); i >= 0 && len(name) > i+1 {
+		return name[:i] + "…"
+	}
+	return name
+}
+
 // checkNames reports the variables that are unknown or exclude each other, and malformed switches and credentials.
 func (env environment) checkNames() error {
 	var faults []error
@@ -63,7 +72,7 @@ func (env environment) checkNames() error {
 		switch {
 		case strings.Contains(name, "_TEST_") || env.isServiceLink(name):
 		case !slices.Contains(variables, name):
-			faults = append(faults, fmt.Errorf("unknown variable %q; want one of %s", name, strings.Join(variables, ", ")))
+			faults = append(faults, fmt.Errorf("unknown variable %q; want one of %s", quotableName(name), strings.Join(variables, ", ")))
 		case env[name] != "" && env[name+fileSuffix] != "":
 			faults = append(faults, fmt.Errorf("%s and %s are both set; unset one", name, name+fileSuffix))
 		case name == envDevelopment || name == envAdminPlaintext:

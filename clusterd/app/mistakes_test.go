@@ -59,6 +59,13 @@ func TestSecretWithSpacesNamesTheCause(t *testing.T) {
 	wantError(t, err, envSecret, "spaces")
 }
 
+func TestSecretInTheNameOfAVariableIsNotPrinted(t *testing.T) {
+	_, err := shop.forNode(parseEnvironment(append(strings.Fields(onMachines), envSecret+":"+newSecret+"=")))
+	if wantError(t, err, "unknown variable", envSecret+"…"); strings.Contains(err.Error(), newSecret) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestLogNamesTheDirectory(t *testing.T) {
 	t.Chdir(t.TempDir())
 	path, err := filepath.Abs(developmentDir)

@@ -47,7 +47,7 @@ func (p *program) client(o options) (*client, error) {
 	if o.tokenFile != "" {
 		text, err := os.ReadFile(o.tokenFile)
 		if err != nil {
-			return nil, usagef("-token-file: %s", err)
+			return nil, usagef("-token-file: cannot read the file: %s", errors.Unwrap(err)) // without its name, which may be the token
 		}
 		c.token = strings.TrimSpace(textfile.Decode(text))
 	}

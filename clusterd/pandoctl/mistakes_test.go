@@ -157,6 +157,15 @@ func TestFileThatIsNoToken(t *testing.T) {
 	})
 }
 
+func TestTokenInPlaceOfItsFileIsNotPrinted(t *testing.T) {
+	run(t, func(c *terminal) {
+		code, errs := c.do(c.T.Context(), io.Discard, "hot", "-token-file", token)
+		if code != 2 || !strings.Contains(errs, "cannot read the file") || strings.Contains(errs, token) {
+			c.T.Errorf("got code %d and %q", code, errs)
+		}
+	})
+}
+
 // A node that is held still keeps its connections open, and sends nothing.
 func TestNodeFallsSilent(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "copy.db")

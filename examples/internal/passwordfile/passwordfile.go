@@ -7,6 +7,7 @@ package passwordfile
 import (
 	"cmp"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -26,7 +27,7 @@ func trim(written string) string { return cmp.Or(strings.TrimSpace(written), wri
 func Read(file string) (string, error) {
 	data, err := os.ReadFile(file)
 	if err != nil {
-		return "", err
+		return "", fmt.Errorf("cannot read the file: %w", errors.Unwrap(err)) // without its name, which may be the password
 	}
 	password := trim(strings.TrimSuffix(textfile.Decode(data), "\n"))
 	if password == "" || strings.Contains(password, "\n") {
