@@ -30,6 +30,7 @@ func topologyFaults() []fault {
 		name: "a second cluster has the same name",
 		setup: drillSetup{configure: func(_ *drill, node int, cfg *clusterd.Config) {
 			cfg.Seeds, cfg.ReportIslands = []string{"n1:1", "n2:1", "n4:1"}, true
+			cfg.FoundAlone = node == 1 // the store is created without the last seed
 			if node == 4 {
 				cfg.Seeds, cfg.FoundAlone = []string{}, true
 			}

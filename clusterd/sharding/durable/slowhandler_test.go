@@ -49,8 +49,8 @@ func TestRepliesDoNotWaitForTheQueue(t *testing.T) {
 		if callers.Wait(); answered.Load() < 190 {
 			k.T.Errorf("%d calls of 10 ms were answered in 2 s, want at least 190", answered.Load())
 		}
-		if count, err := askNumber(durable.Ref(k.Node(1), kind, "a"), 0, time.Minute); count != 300 {
-			k.T.Errorf("%d calls were handled, %v; want all 300 by default", count, err)
+		if count, err := askNumber(durable.Ref(k.Node(1), kind, "a"), 0, time.Minute); count < 190 || count > 210 {
+			k.T.Errorf("%d calls were handled, %v; want about the 200 that had not expired", count, err)
 		}
 	}, oneShard(3, kind))
 }
