@@ -77,7 +77,7 @@ func (p *pendingWork) addReplier(r *replier) {
 // owedReplies returns how many asks wait for a callback.
 func (p *pendingWork) owedReplies() (n int) {
 	for _, w := range p.byAsk { // order: a sum
-		if w.replier != nil && !w.replier.done.Load() {
+		if w.owesReply() {
 			n++
 		}
 	}
@@ -113,6 +113,8 @@ func (c *core) dropCallbacks() {
 		w.release()
 	}
 }
+
+func (w *askWork) owesReply() bool { return w.replier != nil && !w.replier.done.Load() }
 
 func (w *askWork) hold() {
 	if w != nil {

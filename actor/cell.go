@@ -36,7 +36,9 @@ func (c *cell[M]) receive() {
 	case *pa.Stopped:
 		c.stopBehavior(c.lastCause())
 	case *pa.Terminated:
-		if !c.core.queuesTerminated() {
+		if c.core.queuesTerminated() {
+			c.core.noteTerminated(msg)
+		} else {
 			c.handleWatchedTerminated(msg)
 		}
 	}

@@ -93,6 +93,7 @@ type extra struct {
 	children       pa.PIDSet
 	watchers       pa.PIDSet
 	watched        map[string]watchEntry // by watchKey
+	watchedAtStop  map[string]watchEntry // what unwatchAll has removed; an entity takes these along
 	escalated      []*pa.PID             // children whose failure became this actor's
 	broadcasts     map[any]func()        // by system message, until failureBatchEnd: see broadcastOnce
 	asks           map[uint64]struct{}

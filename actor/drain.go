@@ -88,8 +88,10 @@ func (c *core) drainChildren() {
 	if d.children == nil {
 		d.children = map[*pa.PID]*stopWaiter{}
 	}
-	c.x.timers.stop()
-	c.x.timers = nil
+	if c.phase == running { // a stopping entity handles no ticks, and takes its timers along
+		c.x.timers.stop()
+		c.x.timers = nil
+	}
 	ctx := c.stopContext()
 	for _, pid := range c.x.children.Values() {
 		if d.children[pid] != nil {

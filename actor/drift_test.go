@@ -13,7 +13,7 @@ func TestLateTickDoesNotDelayTheNext(t *testing.T) {
 		began, every := time.Now(), &timer{interval: time.Second}
 		every.post = func() { ticks = append(ticks, time.Since(began)); every.dequeue() }
 		every.start(time.Second)
-		every.reset(2300 * time.Millisecond) // the virtual clock is never late by itself
+		every.clock.Reset(2300 * time.Millisecond) // the virtual clock is never late by itself
 		time.Sleep(4500 * time.Millisecond)
 		every.halt()
 		if want := []time.Duration{2300 * time.Millisecond, 3 * time.Second, 4 * time.Second}; !slices.Equal(ticks, want) {

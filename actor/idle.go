@@ -28,32 +28,43 @@ func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))
 	}
-	return Timer{c.cell.core.onIdle(d, m, func() { c.cell.handleAndReplay(m) })}
+	core, msg := &c.cell.core, any(m)
+	core.checkTimerMessage(c.cell.behavior, msg)
+	t := core.newIdleTick(d, msg)
+	t.start(d)
+	return Timer{t}
 }
 
-// onIdle calls f, in the actor, after each d without a message. msg is what f delivers.
-func (c *core) onIdle(d time.Duration, msg any, f func()) *timer {
-	t, armedAt := c.newTimer(0), time.Now()
+// newIdleTick makes the timer of Idle.
+func (c *core) newIdleTick(d time.Duration, msg any) *timer {
+	return c.newIdleTimer(d, msg, func() { c.h.(typedHandler).handleAndReplay(msg) })
+}
+
+// newIdleTimer makes a timer that calls f, in the actor, after each d without a message. msg is what f delivers.
+func (c *core) newIdleTimer(d time.Duration, msg any, f func()) *timer {
+	t := c.newTimer(d, msg)
 	sig := &signal{gen: c.gen, carried: msg, run: func() {
 		if !t.dequeue() {
 			return
 		}
-		since := armedAt
-		if last := c.x.idle.lastMessageAt; last.After(since) {
-			since = last
-		}
-		if left := d - time.Since(since); left > 0 {
+		if left := time.Until(c.idleDue(t)); left > 0 {
 			t.reset(left)
 			return
 		}
-		armedAt = time.Now()
 		t.reset(d)
 		f()
 	}}
-	t.post = func() { c.postUser(sig) }
+	t.idle, t.post = true, func() { c.postUser(sig) }
 	c.x.idle.enabled = true
-	t.start(d)
 	return t
+}
+
+// idleDue returns when an idle timer fires if no message comes. Only the actor changes the due time of such a timer.
+func (c *core) idleDue(t *timer) time.Time {
+	if due := c.x.idle.lastMessageAt.Add(t.interval); due.After(t.due) {
+		return due
+	}
+	return t.due
 }
 
 // reset restarts the timer, unless it was stopped.
@@ -61,6 +72,7 @@ func (t *timer) reset(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if !t.stopped {
+		t.due = time.Now().Add(d)
 		t.clock.Reset(d)
 	}
 }
@@ -92,12 +104,13 @@ func (c *core) SetReceiveTimeout(d time.Duration) {
 	}
 	c.CancelReceiveTimeout()
 	if d > 0 {
-		c.extra().receiveTimer = receiveTimer{c.onIdle(d, nil, func() {
+		c.extra().receiveTimer = receiveTimer{c.newIdleTimer(d, nil, func() {
 			c.isUserMsg, c.msg = true, receiveTimeout
 			c.dispatch()
 			c.isUserMsg = false
 			c.clearCurrent()
 		}), d}
+		c.x.receiveTimer.start(d)
 	}
 }
 

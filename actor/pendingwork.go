@@ -13,8 +13,25 @@ type pendingWork struct {
 	inCallback *askWork           // the work whose callback is running or has failed
 }
 
-// The router of entities finds this method by type assertion.
-var _ interface{ PendingWork() (works, owes bool) } = (*core)(nil)
+// The router of entities finds these methods by type assertion.
+var _ interface {
+	PendingWork() (works, owes bool)
+	AwaitsResults() bool
+} = (*core)(nil)
+
+// AwaitsResults reports whether an unanswered ask or the stash may depend on a callback of Go or AskThen. It is
+// called on the actor's goroutine.
+func (c *core) AwaitsResults() bool {
+	if c.x == nil {
+		return false
+	}
+	for _, w := range c.x.pending.byAsk { // order: any is enough
+		if w.owesReply() {
+			return true
+		}
+	}
+	return c.stash.hasMessages() && c.x.pending.callbacks > 0
+}
 
 // PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered
 // or stashed messages. Mailboxes that passivate an idle actor call it, on the actor's goroutine.

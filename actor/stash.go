@@ -74,6 +74,21 @@ func (s *stash) deadLetter(c *core) {
 	s.stashed, s.replay = nil, nil
 }
 
+// The router of entities finds this method by type assertion.
+var _ interface{ TakeStash() []any } = (*core)(nil)
+
+// TakeStash removes the stashed messages, and returns them in order, each with its sender. It is called on the
+// actor's goroutine, between messages.
+func (c *core) TakeStash() (messages []any) {
+	c.stash.unstash()
+	for d, ok := c.stash.next(); ok; d, ok = c.stash.next() {
+		from := d.replyTo.claim()
+		c.sys.forgetDeferred(from.asker)
+		messages = append(messages, wrapEnvelope(d.msg, from.pid(), nil))
+	}
+	return messages
+}
+
 func (s *stash) len() int {
 	if s == nil {
 		return 0

@@ -45,7 +45,7 @@ type System struct {
 	throttled *slog.Logger // for the system's own lines; it limits repetitions, and does not block
 	tracer    trace.Tracer // nil: nothing is traced
 
-	typeCheck atomic.Pointer[func(msg any, declared bool) error] // see CheckType
+	codec atomic.Pointer[messageCodec] // see SetCodec
 
 	dispatcher  pa.Dispatcher
 	ownPool     *mailbox.Pool // the dispatcher, if the system made it and must close it

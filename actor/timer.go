@@ -1,37 +1,75 @@
 package actor
 
 import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strconv"
 	"sync"
 	"time"
 )
 
 // Timer is a scheduled message. The zero Timer does nothing.
+//
+// A timer ends with the behavior that has set it, except in an entity that keeps its state through a move or
+// restart. There it continues, and a Timer inside the State of a sharding.Movable still stops it. The doc of
+// sharding.Mover has the rules. A Timer cannot be part of a message to another node, or of a stored value.
 type Timer struct{ t *timer }
 
 // Stop cancels the message, even if it is already queued. Any goroutine may call it. If called from
 // outside the actor, the message's handling may already have begun.
 func (t Timer) Stop() {
-	if t.t != nil {
-		t.t.stop()
+	for next := t.t; next != nil; {
+		next = next.stop()
 	}
 }
 
-type timer struct {
-	owner    *timers
-	interval time.Duration // 0 = once
+// MarshalJSON writes an opaque string that identifies the timer within its entity, or null for the zero Timer.
+func (t Timer) MarshalJSON() ([]byte, error) {
+	if t.t == nil {
+		return []byte("null"), nil
+	}
+	return strconv.AppendQuote(nil, strconv.FormatUint(t.t.identify(), 36)), nil
+}
 
-	mu      sync.Mutex
-	post    func() // queues the message; nil once stopped, so that a Timer does not keep the message
-	clock   *time.Timer
-	first   time.Time // when the first tick is due
-	queued  bool      // the message waits in the mailbox
-	stopped bool
+// UnmarshalJSON reverses MarshalJSON. The result stops a timer only if it is part of the state with which an
+// entity starts.
+func (t *Timer) UnmarshalJSON(data []byte) error {
+	var text *string
+	if err := json.Unmarshal(data, &text); err != nil || text == nil {
+		*t = Timer{}
+		return err
+	}
+	id, err := strconv.ParseUint(*text, 36, 64)
+	if err != nil {
+		return fmt.Errorf("actor: invalid timer: %w", err)
+	}
+	t.t = &timer{id: id}
+	return nil
+}
+
+type timer struct {
+	owner    *timers       // nil if it was decoded from a state, and only leads to its successor
+	interval time.Duration // 0 = once
+	idle     bool          // see [Context.Idle]
+
+	mu        sync.Mutex
+	msg       any         // nil once stopped, so that a Timer does not keep the message
+	post      func()      // queues the message; nil once stopped
+	clock     *time.Timer // nil until it is started
+	due       time.Time   // of the next tick
+	id        uint64      // 0 until a state with its Timer is encoded
+	successor *timer      // has taken its place after a move or restart
+	queued    bool        // the message waits in the mailbox
+	stopped   bool
 }
 
 // timers holds the timers of one behavior that may still fire.
 type timers struct {
 	mu   sync.Mutex
 	live map[*timer]struct{}
+
+	startedTypes typeSet // of the messages that an entity's Started has scheduled; owned by the actor
 }
 
 func (s *timers) add(t *timer) {
@@ -60,21 +98,42 @@ func (s *timers) stop() {
 	}
 }
 
-// newTimer makes a timer that ends with the behavior.
-func (c *core) newTimer(every time.Duration) *timer {
+// timers returns the timers of the current behavior.
+func (c *core) timers() *timers {
 	x := c.extra()
 	if x.timers == nil {
 		x.timers = &timers{live: map[*timer]struct{}{}}
 	}
-	t := &timer{owner: x.timers, interval: every}
+	return x.timers
+}
+
+// newTimer makes a timer that ends with the behavior.
+func (c *core) newTimer(every time.Duration, msg any) *timer {
+	t := &timer{owner: c.timers(), interval: every, msg: msg}
 	t.owner.add(t)
+	return t
+}
+
+// newTick makes the timer of After or Every.
+func (c *core) newTick(every time.Duration, msg any) *timer {
+	t := c.newTimer(every, msg)
+	sig := &signal{gen: c.gen, carried: msg, run: func() {
+		deliver := t.dequeue()
+		if every == 0 {
+			t.stop()
+		}
+		if deliver {
+			c.h.(typedHandler).handleAndReplay(msg)
+		}
+	}}
+	t.post = func() { c.postUser(sig) }
 	return t
 }
 
 func (t *timer) start(d time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.first = time.Now().Add(d)
+	t.due = time.Now().Add(d)
 	t.clock = time.AfterFunc(d, t.fire)
 }
 
@@ -84,8 +143,11 @@ func (t *timer) fire() {
 	t.mu.Lock()
 	post, due := t.post, !t.stopped && !t.queued
 	t.queued = t.queued || due
-	if t.interval > 0 && !t.stopped {
-		t.clock.Reset(t.interval - time.Since(t.first)%t.interval)
+	if t.repeats() && !t.stopped {
+		now := time.Now()
+		left := t.interval - now.Sub(t.due)%t.interval
+		t.due = now.Add(left)
+		t.clock.Reset(left)
 	}
 	t.mu.Unlock()
 	if due {
@@ -93,18 +155,27 @@ func (t *timer) fire() {
 	}
 }
 
+// repeats reports whether the timer is one of Every.
+func (t *timer) repeats() bool { return t.interval > 0 && !t.idle }
+
 // stop also forgets it: an actor that sets a timer for each message, and stops
 // most of them, must not keep them all.
-func (t *timer) stop() {
-	t.halt()
-	t.owner.remove(t)
+func (t *timer) stop() (successor *timer) {
+	successor = t.halt()
+	if t.owner != nil {
+		t.owner.remove(t)
+	}
+	return successor
 }
 
-func (t *timer) halt() {
+func (t *timer) halt() (successor *timer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.stopped, t.post = true, nil
-	t.clock.Stop()
+	t.stopped, t.msg, t.post = true, nil, nil
+	if t.clock != nil {
+		t.clock.Stop()
+	}
+	return t.successor
 }
 
 // dequeue records that the tick has left the mailbox, and reports whether to deliver it.
@@ -115,18 +186,24 @@ func (t *timer) dequeue() bool {
 	return !t.stopped
 }
 
+// identify returns the id of the timer or its successor. Ids are random, because a state may keep that of a timer
+// that ended in an earlier instance.
+func (t *timer) identify() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.successor != nil {
+		return t.successor.identify()
+	}
+	for t.id == 0 {
+		t.id = rand.Uint64()
+	}
+	return t.id
+}
+
 func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
-	t := c.core.newTimer(every)
-	sig := &signal{gen: c.core.gen, carried: m, run: func() {
-		deliver := t.dequeue()
-		if every == 0 {
-			t.stop()
-		}
-		if deliver {
-			c.handleAndReplay(m)
-		}
-	}}
-	t.post = func() { c.core.postUser(sig) }
+	msg := any(m)
+	c.core.checkTimerMessage(c.behavior, msg)
+	t := c.core.newTick(every, msg)
 	t.start(d)
 	return Timer{t}
 }

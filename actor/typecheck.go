@@ -1,15 +1,36 @@
 package actor
 
 import (
+	"cmp"
 	"reflect"
 
 	"github.com/pando-go/pando/remote/msgtype"
 )
 
-// SetTypeCheck sets the function behind [System.CheckType]. The transport calls it when it starts.
+// messageCodec is how the transport checks, encodes and decodes messages.
+type messageCodec struct {
+	check  func(msg any, declared bool) error
+	encode func(b []byte, msg any) (typ string, _ []byte, err error)
+	decode func(typ string, data []byte) (any, error)
+}
+
+// noCodec is that of a system without a transport.
+var noCodec = messageCodec{
+	check:  func(any, bool) error { return nil },
+	encode: func([]byte, any) (string, []byte, error) { return "", nil, ErrNotPortable },
+	decode: func(string, []byte) (any, error) { return nil, ErrNotPortable },
+}
+
+// SetCodec sets the function behind [System.CheckType], and those for the messages of timers that move. The
+// transport calls it when it starts.
 //
 // It is for Pando's own packages.
-func (s *System) SetTypeCheck(check func(msg any, declared bool) error) { s.typeCheck.Store(&check) }
+func (s *System) SetCodec(check func(msg any, declared bool) error,
+	encode func(b []byte, msg any) (typ string, _ []byte, err error), decode func(typ string, data []byte) (any, error)) {
+	s.codec.Store(&messageCodec{check, encode, decode})
+}
+
+func (s *System) messageCodec() *messageCodec { return cmp.Or(s.codec.Load(), &noCodec) }
 
 // CheckType returns ErrNotPortable if values of msg's type cannot reach other nodes. declared says that the type is
 // the type parameter of a ref, topic or ask, and does not just implement it. Entities and topics check each message
@@ -17,10 +38,7 @@ func (s *System) SetTypeCheck(check func(msg any, declared bool) error) { s.type
 //
 // It is for Pando's own packages.
 func (s *System) CheckType(msg any, declared bool) error {
-	if check := s.typeCheck.Load(); check != nil {
-		return (*check)(msg, declared)
-	}
-	return nil
+	return s.messageCodec().check(msg, declared)
 }
 
 // declare lets other nodes send a T to this process without its registration.

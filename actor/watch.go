@@ -15,6 +15,10 @@ type watchEntry struct {
 	exact bool
 	child bool   // it is a child of the watcher
 	uid   uint64 // of this node when the watch began
+
+	restored bool // it has come with an entity's state, and has not begun yet; see [core.RestoreWatches]
+	ended    bool // its Terminated is queued
+	why      pa.TerminatedReason
 }
 
 // watchKey is what identifies an actor, whichever way its PID is written. A local id with a UID
@@ -35,7 +39,7 @@ func (c *core) watch(pid *pa.PID) {
 		expected = current.self()
 	}
 	known, ok := x.watched[key]
-	if successor := current != nil && expected == pid && expected != known.expected; ok && !successor {
+	if successor := current != nil && expected == pid && expected != known.expected; ok && (!successor || known.restored) {
 		known.pid = pid
 		x.watched[key] = known
 		return
@@ -44,7 +48,7 @@ func (c *core) watch(pid *pa.PID) {
 	if exact {
 		expected = pa.NewPID(pid.Address, pid.Id)
 	}
-	x.addWatch(key, watchEntry{pid, expected, exact, c.isChild(pid), c.sys.UID()})
+	x.addWatch(key, watchEntry{pid: pid, expected: expected, exact: exact, child: c.isChild(pid), uid: c.sys.UID()})
 	c.Watch(pid)
 }
 
@@ -87,7 +91,7 @@ func (c *core) unwatchAll() {
 	for _, w := range c.x.watched { // order: none of them knows of the others
 		c.sys.sendSystem(w.pid, end)
 	}
-	c.x.watched = nil
+	c.x.watched, c.x.watchedAtStop = nil, c.x.watched
 }
 
 // queuedTerminated is a Terminated in the user queue of a typed actor, where it follows the messages of the

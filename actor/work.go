@@ -17,9 +17,10 @@ import (
 // includes work started by the callback or by the handler of its result, and a stop or restart that
 // their failure causes. Other asks, and stashed or forwarded ones, are not affected.
 //
-// [Stop] waits for work that such an ask or a stashed message depends on, as long as that progresses. Otherwise
-// a stop does not wait for work to return. A sharded entity that moves waits up to five seconds for
-// its own work and that of its children, before it starts on the other node.
+// [Stop] waits for work that such an ask or a stashed message depends on, as long as that progresses, and the
+// move of an entity waits for it up to a second. Otherwise a stop does not wait for work to return. Work belongs to
+// the instance and does not move: it is canceled, and the entity starts on the other node once its own work and that
+// of its children has returned, or after five seconds.
 func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then func(T, error) M) {
 	cell, ctx, gen := c.cell, c.Trace(), c.cell.core.gen
 	d := &cell.core.extra().pending

@@ -127,7 +127,8 @@ func (s *fakeSystem) Exposed(string) bool { return s.exposed.Load() }
 
 func (s *fakeSystem) BindRefs(any) error { return nil }
 
-func (s *fakeSystem) SetTypeCheck(func(any, bool) error) {}
+func (s *fakeSystem) SetCodec(func(any, bool) error, func([]byte, any) (string, []byte, error), func(string, []byte) (any, error)) {
+}
 
 func (s *fakeSystem) SetAskTarget(_, _ *pa.PID) {}
 

@@ -48,7 +48,7 @@ type system interface {
 	Reach(id string) actor.Reach
 	Exposed(name string) bool
 	BindRefs(v any) error
-	SetTypeCheck(check func(msg any, declared bool) error)
+	SetCodec(check func(any, bool) error, encode func([]byte, any) (string, []byte, error), decode func(string, []byte) (any, error))
 }
 
 // inlet delivers messages to one local id.
@@ -161,7 +161,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 		knownPeers:   knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64},
 		inboundConns: inboundConns{conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
 	}
-	sys.SetTypeCheck(r.codecs.checkType)
+	sys.SetCodec(r.codecs.checkType, r.codecs.encode, func(typ string, data []byte) (any, error) { return r.codecs.decoder(typ)(data, false) })
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
 	r.services[locationsService] = Service{Receive: locator{r}.receive}
 	r.relayed = &relayedWatches{Process: sys.Proto().DeadLetter, r: r, watchers: make(map[string]*pa.PIDSet)}

@@ -100,9 +100,8 @@
 //
 // # Limits
 //
-// In-memory state does not survive a crash. Children, stashed messages, timers and watches do not move.
-// A message to Context.Self that cannot travel becomes a dead letter, with a warning. Asks that wait
-// for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move. A leaving node waits only a
+// In-memory state does not survive a crash. [Mover] describes what a move keeps. Asks that wait more
+// than a second for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move. A leaving node waits only a
 // limited time for a full link, and then loses what it has not sent, with a warning.
 //
 // A handler that started under the lease may finish after the lease has expired. The children of an

@@ -13,8 +13,11 @@ import (
 // if there is no state to move. Restore is called on the new node before Started and the first message.
 // Snapshot is not called on a behavior that was installed with Become.
 //
-// The state also survives the restart after a handler's error or panic, unless the kind has
-// [WithSupervisor]. It then includes what that handler has changed.
+// A move keeps the mailbox and stash of any entity. If its state moves, so do its timers, watches and
+// subscriptions. Its other fields and its children belong to the instance, and Started rebuilds them.
+//
+// The state and what moves with it also survive the restart after a handler's error or panic, unless the
+// kind has [WithSupervisor]. The state then includes what that handler has changed.
 //
 // If Snapshot fails, the entity moves without its state, and the node logs that. If the node was leaving and
 // another host took over, clusterd.Node.Run and Err also return the error, so that a script stops a deploy
@@ -34,6 +37,34 @@ import (
 //
 // Snapshot must not block, because it delays the move of all entities in the slot. If Restore
 // fails, the entity does not start, and the next attempt receives the same state.
+//
+// # Timers
+//
+// A timer keeps its due time and, if it repeats, its phase. One that was queued or came due during the move fires
+// once, behind the messages that have moved. If the new node's clock is ahead, timers fire that much earlier.
+//
+// A timer that Started sets replaces a moved timer with an equal message. Failing that, it replaces one whose message
+// has the same type, unless that is a basic type such as string, or the kind's own message type.
+//
+// An [actor.Timer] inside the State of a [Movable] still stops its timer, or the one that has replaced it. One in
+// another field could not, so if the behavior's type has such a field, none of its timers move.
+//
+// A timer's message must be able to travel; see remote.RegisterType. Otherwise After, Every and Idle panic, on a
+// single node too, with an error that names the remedy. They accept such a message in Started, and later if it has
+// a type that Started has used. They also accept one that holds an actor.Replier, a function or a channel, and that
+// timer ends with the instance. For any other timer that neither moves nor is renewed, the new node logs a warning.
+//
+// # Watches
+//
+// Terminated is called once, also for an actor that stops during the move. The reason may then be
+// actor.ErrNoActor. Watching the actor again in Started has no effect. Watches of the entity's own children end with
+// the instance.
+//
+// # Unfinished work
+//
+// Before any entity moves, it handles its mailbox up to the last message that cannot travel, such as one of an
+// unregistered type that it has sent to itself. Later messages of that sort become dead letters. It then waits up to
+// a second for the callbacks of actor.Go and actor.AskThen, if an ask or its stash may depend on them.
 type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error

@@ -18,18 +18,29 @@ import (
 // Type returns an error that names the offending field if values of t would lose data when they are encoded
 // and decoded again. addressable says that the encoder gets a pointer to the value. Type checks each type
 // once, and is safe for concurrent use.
-func Type(t reflect.Type, addressable bool) error {
-	u := usage{t, addressable}
-	result, ok := results.Load(u)
+func Type(t reflect.Type, addressable bool) error { return query{usage{t, addressable}, false}.run() }
+
+// State is Type for the addressable state of an in-memory entity. Only that may hold an actor.Timer, which has no
+// meaning outside its entity.
+func State(t reflect.Type) error { return query{usage{t, true}, true}.run() }
+
+// query is a call of Type or State.
+type query struct {
+	root         usage
+	allowsTimers bool
+}
+
+// results caches the errors of queries.
+var results sync.Map
+
+func (q query) run() error {
+	result, ok := results.Load(q)
 	if !ok {
-		result, _ = results.LoadOrStore(u, checker{}.check(u, t.String()))
+		result, _ = results.LoadOrStore(q, checker{q, map[usage]bool{}}.check(q.root, q.root.typ.String()))
 	}
 	err, _ := result.(error)
 	return err
 }
-
-// results caches the errors of Type, by usage.
-var results sync.Map
 
 // usage is a type in a particular position. The position matters because
 // encoding/json skips pointer methods of unaddressable values, as in maps.
@@ -38,15 +49,21 @@ type usage struct {
 	addressable bool
 }
 
-// checker holds the usages that were visited.
-type checker map[usage]bool
+// checker is one run of a query.
+type checker struct {
+	query
+	visited map[usage]bool
+}
 
 func (c checker) check(u usage, path string) error {
-	if c[u] {
+	if c.visited[u] {
 		return nil
 	}
-	c[u] = true
+	c.visited[u] = true
 	t := u.typ
+	if !c.allowsTimers && t.Name() == "Timer" && t.PkgPath() == "github.com/pando-go/pando/actor" {
+		return refuse(path, "an actor.Timer can only be part of the State of a Movable")
+	}
 	if err := checkMarshalers(u, path); err != nil || Calls(t, jsonMarshaler) || has(t, textMarshaler) {
 		return err
 	}

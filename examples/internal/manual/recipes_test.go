@@ -49,13 +49,6 @@ func (b *match) follow(c *actor.Context[any], viewer actor.Ref[int]) {
 	c.Watch(viewer)
 }
 
-func (b *match) Started(c *actor.Context[any]) error {
-	for _, viewer := range b.State.Viewers {
-		c.Watch(viewer)
-	}
-	return nil
-}
-
 func (b *match) Terminated(_ *actor.Context[any], who actor.Gone) error {
 	delete(b.State.Viewers, who.Ref)
 	return nil

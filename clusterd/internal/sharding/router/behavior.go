@@ -55,8 +55,9 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 			return err
 		}
 	}
+	isRestart := b.entity.started
 	b.entity.started, b.entity.failed = false, false
-	if err := b.start(c); err != nil {
+	if err := b.start(c, isRestart); err != nil {
 		return err // entity.state is kept for the next attempt
 	}
 	b.entity.tokens.failedStarts.remove(b.entity.queue)
@@ -80,7 +81,7 @@ func (e *entity) prepareRestart() error {
 	return nil
 }
 
-func (b *behavior[M]) start(c *actor.Context[M]) error {
+func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 	b.user = b.kind.New(b.entity.queue.id)
 	if b.user == nil {
 		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
@@ -98,12 +99,15 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 	}
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
+	var afterStarted func()
 	if b.entity.state.GetType() != "" { // a remembered entity may have no state
 		b.entity.queue.slot.host.unstrand()
 		if err := restore(b.user, b.entity.state); err == errNoMover {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
 		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
+		} else {
+			afterStarted = b.entity.restoreAttachments(b.user, isRestart)
 		}
 	}
 	if s, ok := b.user.(actor.Starter[M]); ok {
@@ -112,7 +116,12 @@ func (b *behavior[M]) start(c *actor.Context[M]) error {
 			e.tokens.arriving.Store(id, e.queue)
 			defer e.tokens.arriving.Delete(id)
 		}
-		return s.Started(c)
+		if err := s.Started(c); err != nil {
+			return err
+		}
+	}
+	if afterStarted != nil {
+		afterStarted()
 	}
 	return nil
 }
@@ -183,7 +192,7 @@ func (b *behavior[M]) saveState() {
 	loss := b.stateLoss()
 	if loss == nil {
 		var err error
-		if state, err = snapshot(b.user.(mover), q.id); err != nil {
+		if state, err = b.snapshot(b.user.(mover)); err != nil {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
@@ -206,7 +215,7 @@ func (b *behavior[M]) keepState() {
 	var state *shardpb.Entity
 	if m, ok := first.(mover); ok && e.started && e.queue.slot.host.Supervisor == nil {
 		var err error
-		if state, err = snapshot(m, e.queue.id); err != nil {
+		if state, err = b.snapshot(m); err != nil {
 			e.tokens.log.Error("entity restarted without its state", "kind", b.kind.Name, "id", e.queue.id, "error", err)
 		}
 	}

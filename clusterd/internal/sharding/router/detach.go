@@ -7,6 +7,8 @@ import (
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
@@ -63,7 +65,7 @@ func (t *Tokens) detachStragglers(s *slot) {
 // mayDetach reports whether an entity holds up the move of its slot. Callers hold the lock.
 func (e *entity) mayDetach() bool {
 	q := e.queue
-	return !e.isDetached() && e.has(moving) && !e.has(ended) && q.state == stopping && q.slot.state == closing && !q.dropped
+	return !e.isDetached() && e.has(moving) && !e.has(ended|awaitsCallbacks) && q.state == stopping && q.slot.state == closing && !q.dropped
 }
 
 // isDetached reports whether an entity no longer belongs to its queue. Callers hold the lock.
@@ -85,7 +87,7 @@ func (t *Tokens) detach(e *entity) {
 	q, s := e.queue, e.queue.slot
 	unhandled := make([]any, 0, len(e.unhandled)+e.Box.UserMessageCount())
 	take := func(msg any) bool {
-		if !isUserMessage(pa.UnwrapEnvelopeMessage(msg)) {
+		if !isUserMessage(pa.UnwrapEnvelopeMessage(msg)) || !e.stopping && e.isLocal(msg) { // see [finish]
 			return false
 		}
 		unhandled = append(unhandled, msg)
@@ -94,10 +96,12 @@ func (t *Tokens) detach(e *entity) {
 	e.unhandled = slices.DeleteFunc(e.unhandled, take)
 	e.Box.Discard(take)
 	t.requeue(q, t.rebuffer(q).append(nil, unhandled))
-	q.restored = &shardpb.Entity{Id: q.id, DetachedOn: t.wireSelf()}
-	if e.has(stateFinal) {
-		q.restored.Type, q.restored.State = e.state.GetType(), e.state.GetState()
+	q.restored = new(shardpb.Entity)
+	if e.has(stateFinal) && e.state != nil {
+		q.restored = withoutData(e.state)
+		q.restored.State = e.state.GetState()
 	}
+	q.restored.Id, q.restored.DetachedOn = q.id, t.wireSelf()
 	q.state, q.entity = idle, nil
 	s.liveEntities--
 	closed, states := t.tryFinishClosing(s)
@@ -128,7 +132,18 @@ func (e *entity) finalizeState() {
 	for ; len(data)-offset > lateStatePartSize; offset += lateStatePartSize {
 		e.sendLateState(&shardpb.LateState{Offset: uint32(offset), Data: data[offset : offset+lateStatePartSize]})
 	}
-	e.sendLateState(&shardpb.LateState{Offset: uint32(offset), Data: data[offset:], Type: e.state.GetType()})
+	e.sendLateState(&shardpb.LateState{Offset: uint32(offset), Data: data[offset:], Type: e.state.GetType(), Rest: withoutData(e.state)})
+}
+
+// withoutData returns a shallow copy of a snapshot, without the encoded state.
+func withoutData(state *shardpb.Entity) *shardpb.Entity {
+	rest := new(shardpb.Entity)
+	state.ProtoReflect().Range(func(f protoreflect.FieldDescriptor, v protoreflect.Value) bool {
+		rest.ProtoReflect().Set(f, v)
+		return true
+	})
+	rest.State = nil
+	return rest
 }
 
 // handleDetachedStopped lets the successor of a detached entity start. unhandled is what was sent to
@@ -173,11 +188,13 @@ func (q *queue) addLateState(part *shardpb.LateState) {
 		q.stopAwaitingDetached()
 	case int(part.GetOffset()) == len(state.State):
 		state.State, state.Type = append(state.State, part.GetData()...), part.GetType()
+		proto.Merge(state, part.GetRest())
 	}
 }
 
 // stopAwaitingDetached lets the entity start. Callers hold the lock.
 func (q *queue) stopAwaitingDetached() {
+	q.advanceLateStash()
 	q.restored.DetachedOn = nil
 	if q.restored.GetType() == "" && !q.slot.host.Remember {
 		q.restored = nil

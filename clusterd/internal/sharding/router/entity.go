@@ -53,8 +53,9 @@ type stopFlags uint8
 const (
 	moving stopFlags = 1 << iota // its slot moves
 	stopsItself
-	stateFinal // see [entity.finalizeState]
-	ended      // its actor has ended, and it is emptying its mailbox
+	stateFinal      // see [entity.finalizeState]
+	ended           // its actor has ended, and it is emptying its mailbox
+	awaitsCallbacks // see [entity.continueFinishing]; it must not be detached meanwhile
 )
 
 // has reports whether a flag is set. Callers hold the lock.
@@ -64,7 +65,11 @@ func (e *entity) has(f stopFlags) bool { return e.flags&f != 0 }
 type cell interface {
 	pa.MessageInvoker
 	mailbox.Refuser
+	attachments
 	PendingWork() (works, owes bool)
+	AwaitsResults() bool
+	CheckOwn(msg any) error
+	TakeStash() []any
 }
 
 // Package actor finds these methods by type assertion.
@@ -91,6 +96,7 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 // Close is called when the actor has ended. The messages in its mailbox return to the queue instead of
 // becoming dead letters.
 func (e *entity) Close(func(any)) {
+	e.queue.arrival = nil
 	e.setInspector(nil)
 	e.finalizeState()
 	e.awaitWorkAfterStop()
@@ -138,6 +144,10 @@ func (e *entity) InvokeSystemMessage(msg any) {
 		e.detachItself()
 		return
 	case *pa.Stop:
+		if e.postponeStop() {
+			return
+		}
+		e.keepStash()
 		e.stopping = true
 		e.resume() // the stop waits for the children, whose Terminated may have been set aside
 	case *pa.Started, *pa.Restart, *pa.Terminated:
@@ -171,6 +181,12 @@ func (e *entity) InvokeUserMessage(msg any) {
 		e.unhandled = append(e.unhandled, msg)
 	case e.mustPause():
 		e.pause(msg)
+	case e.awaitsOnlyCallbacks():
+		if isCallback(msg) {
+			e.handle(msg)
+		} else {
+			e.unhandled = append(e.unhandled, msg)
+		}
 	case msg == replaySignal{}:
 		e.replayOne()
 	case len(e.unhandled) > 0:
@@ -183,6 +199,13 @@ func (e *entity) InvokeUserMessage(msg any) {
 
 // handle gives the actor a message.
 func (e *entity) handle(msg any) {
+	if marker, ok := msg.(*shardpb.Arrived); ok {
+		e.handleArrived(marker)
+		return
+	}
+	if e.queue.finish != nil {
+		defer e.finishMessage(msg)
+	}
 	handle, measured := e.judge(msg)
 	if !handle {
 		return

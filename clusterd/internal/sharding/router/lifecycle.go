@@ -128,7 +128,7 @@ func isUserMessage(msg any) bool {
 	switch msg.(type) {
 	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *pa.DeadLetterResponse:
 		return false
-	case mailbox.Carrier, arrivalStamp, countMark, idleCheck, replaySignal:
+	case mailbox.Carrier, arrivalStamp, countMark, idleCheck, replaySignal, *shardpb.Arrived:
 		return false
 	case interface{ RanksLast() }: // package actor's Terminated
 		return false

@@ -140,6 +140,13 @@ const maxOwingSeconds = 600
 // passivateIfIdle stops an entity that has nothing to do. One that has background work, or an unanswered
 // ask, counts as used. It runs on the entity's goroutine.
 func (e *entity) passivateIfIdle(last uint32) {
+	if e.stopIfIdle(last) {
+		e.tokens.Passivated.Add(1)
+		e.warnOfDiscardedTimers()
+	}
+}
+
+func (e *entity) stopIfIdle(last uint32) bool {
 	works, owes := e.cell.PendingWork()
 	q, now := e.queue, e.tokens.clock.Load()
 	q.lock()
@@ -156,9 +163,10 @@ func (e *entity) passivateIfIdle(last uint32) {
 		}
 		q.lastUsed.Store(now)
 	default:
-		e.tokens.Passivated.Add(1)
 		q.stop()
+		return true
 	}
+	return false
 }
 
 // touchAfter restarts the idle time after a message, whose handling may have taken long.

@@ -29,6 +29,7 @@ func (e *entity) pause(msg any) {
 	}
 	if q := e.queue; !e.paused {
 		e.paused = true
+		e.continueFinishing()
 		q.lock()
 		if e.isDetached() {
 			q.unlock()

@@ -31,6 +31,8 @@ type queue struct {
 	retry       *startRetry       // nil if the last start succeeded
 	alwaysRuns  *alwaysRunning    // nil if the entity runs on demand
 	gate        shedding.Gate     // owned by the entity's goroutine
+	arrival     *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
+	finish      *finish           // nil unless the entity postpones its stop; owned by its goroutine
 	epoch       uint64            // the slot's epoch when the entity started
 	lastUsed    atomic.Uint32     // when the last message came, by the clock of Tokens
 	inMailbox   atomic.Int32      // messages in the mailbox; counted only with MaxQueue

@@ -64,3 +64,40 @@ func (t *Tokens) requeue(q *queue, list []bufferedMessage) {
 	}
 	q.inbound = list
 }
+
+// keepStash puts the stashed messages of an entity that begins to stop for a move ahead of its other unhandled ones.
+// If it is detached, those have left already, so it marks the stashed ones for [queue.advanceLateStash].
+func (e *entity) keepStash() {
+	if e.stopping || !e.isMoving() {
+		return
+	}
+	stash := e.TakeStash()
+	e.queue.lock()
+	detached := e.isDetached()
+	e.queue.unlock()
+	for i := 0; detached && i < len(stash); i++ {
+		env := pa.WrapEnvelope(stash[i])
+		env.SetHeader(lateStashHeader, "1")
+		stash[i] = env
+	}
+	e.unhandled = slices.Insert(e.unhandled, 0, stash...)
+}
+
+// lateStashHeader is the only header of a message from the stash of a detached entity.
+const lateStashHeader = "pando-stash"
+
+// advanceLateStash moves the stash of a detached entity ahead of the other parked messages. Callers hold the lock.
+func (q *queue) advanceLateStash() {
+	if q.parked == nil {
+		return
+	}
+	var stash []bufferedMessage
+	rest := slices.DeleteFunc(q.parked.list, func(h bufferedMessage) bool {
+		env, ok := h.msg.(*pa.MessageEnvelope)
+		if ok = ok && env.GetHeader(lateStashHeader) != ""; ok {
+			env.Header, stash = nil, append(stash, h)
+		}
+		return ok
+	})
+	q.parked.list = slices.Insert(rest, 0, stash...)
+}

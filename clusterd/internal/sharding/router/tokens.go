@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -133,6 +134,7 @@ type kind struct {
 	entities       atomic.Int64
 	droppedAsks    atomic.Uint64
 	refused        atomic.Uint64
+	discardsTimers atomic.Bool // passivation has discarded a timer
 
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
 	losesState    atomic.Bool            // an entity has lacked Mover, called Become or failed its Snapshot
@@ -170,6 +172,10 @@ func (t *Tokens) bufferTimeout(kind string) (time.Duration, error) {
 func (t *Tokens) refuse(to target, msg any, reason error) {
 	if isFlush(msg) {
 		return // its sender stops waiting after flushTimeout
+	}
+	if marker, ok := msg.(*shardpb.Arrived); ok {
+		t.bypassQueue(to, marker)
+		return
 	}
 	switch reason {
 	case errMaxQueue:

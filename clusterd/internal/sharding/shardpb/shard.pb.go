@@ -1461,7 +1461,10 @@ type Entity struct {
 	State []byte                 `protobuf:"bytes,3,opt,name=state,proto3" json:"state,omitempty"`
 	// If set, the entity is still stopping on this node and must not start yet. The state is complete
 	// once it has a type.
-	DetachedOn    *Node `protobuf:"bytes,4,opt,name=detached_on,json=detachedOn,proto3" json:"detached_on,omitempty"`
+	DetachedOn    *Node  `protobuf:"bytes,4,opt,name=detached_on,json=detachedOn,proto3" json:"detached_on,omitempty"`
+	Timers        []byte `protobuf:"bytes,5,opt,name=timers,proto3" json:"timers,omitempty"`   // a pando.actor.v1.Timers
+	Watches       []byte `protobuf:"bytes,6,opt,name=watches,proto3" json:"watches,omitempty"` // a pando.actor.v1.Watches
+	Subscriptions []byte `protobuf:"bytes,15,opt,name=subscriptions,proto3" json:"subscriptions,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1524,6 +1527,64 @@ func (x *Entity) GetDetachedOn() *Node {
 	return nil
 }
 
+func (x *Entity) GetTimers() []byte {
+	if x != nil {
+		return x.Timers
+	}
+	return nil
+}
+
+func (x *Entity) GetWatches() []byte {
+	if x != nil {
+		return x.Watches
+	}
+	return nil
+}
+
+func (x *Entity) GetSubscriptions() []byte {
+	if x != nil {
+		return x.Subscriptions
+	}
+	return nil
+}
+
+// Arrived is a marker that an entity sends to itself after a move. It arrives behind the entity's former mailbox.
+type Arrived struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Arrived) Reset() {
+	*x = Arrived{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Arrived) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Arrived) ProtoMessage() {}
+
+func (x *Arrived) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Arrived.ProtoReflect.Descriptor instead.
+func (*Arrived) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+}
+
 // LateState follows a slot from an entity that was detached from it. It is routed like a message for
 // the entity.
 type LateState struct {
@@ -1533,13 +1594,14 @@ type LateState struct {
 	Data          []byte                 `protobuf:"bytes,3,opt,name=data,proto3" json:"data,omitempty"`
 	Type          string                 `protobuf:"bytes,4,opt,name=type,proto3" json:"type,omitempty"`        // set in the last part of the state
 	Stopped       bool                   `protobuf:"varint,5,opt,name=stopped,proto3" json:"stopped,omitempty"` // the entity has stopped; this message has no state and is the last
+	Rest          *Entity                `protobuf:"bytes,6,opt,name=rest,proto3" json:"rest,omitempty"`        // set in the last part of the state: what accompanies it, such as timers
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *LateState) Reset() {
 	*x = LateState{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1551,7 +1613,7 @@ func (x *LateState) String() string {
 func (*LateState) ProtoMessage() {}
 
 func (x *LateState) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1564,7 +1626,7 @@ func (x *LateState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LateState.ProtoReflect.Descriptor instead.
 func (*LateState) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *LateState) GetFrom() *Node {
@@ -1602,6 +1664,13 @@ func (x *LateState) GetStopped() bool {
 	return false
 }
 
+func (x *LateState) GetRest() *Entity {
+	if x != nil {
+		return x.Rest
+	}
+	return nil
+}
+
 // Flush is a marker that follows earlier messages along their route. The home that receives it
 // sends Flushed to the address.
 type Flush struct {
@@ -1614,7 +1683,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1626,7 +1695,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1639,7 +1708,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Flush) GetAddress() string {
@@ -1665,7 +1734,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1677,7 +1746,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1690,7 +1759,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Flushed) GetTicket() uint64 {
@@ -1789,19 +1858,24 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\vDetachProbe\"\x10\n" +
 	"\x0eDetachProbeAck\">\n" +
 	"\x05Cargo\x125\n" +
-	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"|\n" +
+	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"\xd4\x01\n" +
 	"\x06Entity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
 	"\x05state\x18\x03 \x01(\fR\x05state\x128\n" +
 	"\vdetached_on\x18\x04 \x01(\v2\x17.pando.sharding.v1.NodeR\n" +
-	"detachedOn\"\x92\x01\n" +
+	"detachedOn\x12\x16\n" +
+	"\x06timers\x18\x05 \x01(\fR\x06timers\x12\x18\n" +
+	"\awatches\x18\x06 \x01(\fR\awatches\x12$\n" +
+	"\rsubscriptions\x18\x0f \x01(\fR\rsubscriptions\"\t\n" +
+	"\aArrived\"\xc1\x01\n" +
 	"\tLateState\x12+\n" +
 	"\x04from\x18\x01 \x01(\v2\x17.pando.sharding.v1.NodeR\x04from\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x12\n" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x18\n" +
-	"\astopped\x18\x05 \x01(\bR\astopped\"9\n" +
+	"\astopped\x18\x05 \x01(\bR\astopped\x12-\n" +
+	"\x04rest\x18\x06 \x01(\v2\x19.pando.sharding.v1.EntityR\x04rest\"9\n" +
 	"\x05Flush\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\"!\n" +
@@ -1820,7 +1894,7 @@ func file_pando_sharding_shard_proto_rawDescGZIP() []byte {
 	return file_pando_sharding_shard_proto_rawDescData
 }
 
-var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_pando_sharding_shard_proto_goTypes = []any{
 	(*Packet)(nil),         // 0: pando.sharding.v1.Packet
 	(*Census)(nil),         // 1: pando.sharding.v1.Census
@@ -1845,9 +1919,10 @@ var file_pando_sharding_shard_proto_goTypes = []any{
 	(*DetachProbeAck)(nil), // 20: pando.sharding.v1.DetachProbeAck
 	(*Cargo)(nil),          // 21: pando.sharding.v1.Cargo
 	(*Entity)(nil),         // 22: pando.sharding.v1.Entity
-	(*LateState)(nil),      // 23: pando.sharding.v1.LateState
-	(*Flush)(nil),          // 24: pando.sharding.v1.Flush
-	(*Flushed)(nil),        // 25: pando.sharding.v1.Flushed
+	(*Arrived)(nil),        // 23: pando.sharding.v1.Arrived
+	(*LateState)(nil),      // 24: pando.sharding.v1.LateState
+	(*Flush)(nil),          // 25: pando.sharding.v1.Flush
+	(*Flushed)(nil),        // 26: pando.sharding.v1.Flushed
 }
 var file_pando_sharding_shard_proto_depIdxs = []int32{
 	1,  // 0: pando.sharding.v1.Packet.census:type_name -> pando.sharding.v1.Census
@@ -1878,11 +1953,12 @@ var file_pando_sharding_shard_proto_depIdxs = []int32{
 	22, // 25: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
 	5,  // 26: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
 	5,  // 27: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
-	28, // [28:28] is the sub-list for method output_type
-	28, // [28:28] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	22, // 28: pando.sharding.v1.LateState.rest:type_name -> pando.sharding.v1.Entity
+	29, // [29:29] is the sub-list for method output_type
+	29, // [29:29] is the sub-list for method input_type
+	29, // [29:29] is the sub-list for extension type_name
+	29, // [29:29] is the sub-list for extension extendee
+	0,  // [0:29] is the sub-list for field type_name
 }
 
 func init() { file_pando_sharding_shard_proto_init() }
@@ -1915,7 +1991,7 @@ func file_pando_sharding_shard_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_sharding_shard_proto_rawDesc), len(file_pando_sharding_shard_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -88,48 +88,37 @@ func TestChildrenDoNotMove(t *testing.T) {
 	})
 }
 
-func TestAsksThatWaitForBackgroundWorkNeedARetryInAMove(t *testing.T) {
+func TestAsksThatWaitBrieflyForBackgroundWorkOutliveAMove(t *testing.T) {
 	const latency = 50 * time.Millisecond
 	var prices actor.Kind[int]
-	for name, tt := range map[string]struct {
-		quote     func(*actor.Context[int], actor.Replier)
-		needRetry bool
-	}{
-		"blocking": {func(_ *actor.Context[int], caller actor.Replier) { time.Sleep(latency); caller.Reply(1) }, false},
-		"Go": {func(c *actor.Context[int], caller actor.Replier) {
+	for name, quote := range map[string]func(*actor.Context[int], actor.Replier){
+		"blocking": func(_ *actor.Context[int], caller actor.Replier) { time.Sleep(latency); caller.Reply(1) },
+		"Go": func(c *actor.Context[int], caller actor.Replier) {
 			query := func(context.Context) (int, error) { time.Sleep(latency); return 1, nil }
 			actor.Go(c, query, func(n int, _ error) int { caller.Reply(n); return c.None() })
-		}, true},
-		"AskThen": {func(c *actor.Context[int], caller actor.Replier) {
+		},
+		"AskThen": func(c *actor.Context[int], caller actor.Replier) {
 			price := prices.Ref(c.System(), c.Self().PID().Id).With(0)
 			actor.AskThen(c, price, 5*time.Second, func(n int, _ error) int { caller.Reply(n); return c.None() })
-		}, true},
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			prices = statefulKind("price", func(c *actor.Context[int], _ *int, _ int) { time.Sleep(latency); c.Reply(1) })
-			carts := statefulKind("cart", func(c *actor.Context[int], _ *int, _ int) { tt.quote(c, c.Replier()) })
+			carts := statefulKind("cart", func(c *actor.Context[int], _ *int, _ int) { quote(c, c.Replier()) })
 			clustertest.Run(t, 3, new(warnings).nodes(sharding.Host(carts), sharding.Host(prices)), func(k *clustertest.Kit) {
 				time.Sleep(time.Second)
 				var callers sync.WaitGroup
-				var retries atomic.Int32
 				callers.Go(func() { time.Sleep(100 * time.Millisecond); closeNode(k, 2) })
 				for id := range 300 {
 					request := carts.Ref(k.Node(1).System(), fmt.Sprint(id)).With(0).Within(5 * time.Second)
 					callers.Go(func() {
-						price, err := actor.Ask[int](k.T.Context(), request)
-						if errors.Is(err, actor.ErrAnswerLost) {
-							retries.Add(1)
-							price, err = actor.Ask[int](k.T.Context(), request)
-						}
-						if price != 1 || err != nil {
+						if price, err := actor.Ask[int](k.T.Context(), request); price != 1 || err != nil {
 							k.T.Errorf("got %d and %v, want 1", price, err)
 						}
 					})
 					time.Sleep(time.Millisecond)
 				}
-				if callers.Wait(); retries.Load() > 0 != tt.needRetry {
-					k.T.Errorf("%d asks needed a retry, want some: %v", retries.Load(), tt.needRetry)
-				}
+				callers.Wait()
 			})
 		})
 	}

@@ -1,0 +1,180 @@
+package actor
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"google.golang.org/protobuf/proto"
+
+	"github.com/pando-go/pando/actor/internal/actorpb"
+)
+
+// This file turns the timers of an entity into data, and back. The router of entities finds these methods by type
+// assertion, and calls them on the actor's goroutine.
+var _ interface {
+	HasTimers() bool
+	SaveTimers(obstacle string) []byte
+	RestoreTimers(data []byte, handles []Timer) (afterStarted func() (lost []error))
+	ResumeTimers()
+} = (*core)(nil)
+
+// pendingTimer is a copy of the fields of a timer that may still fire.
+type pendingTimer struct {
+	t       *timer
+	id      uint64
+	msg     any
+	due     time.Time // of the queued tick, if there is one
+	started bool
+}
+
+// pendingTimers returns the behavior's timers, earliest first.
+func (c *core) pendingTimers() (list []pendingTimer) {
+	if c.x == nil || c.x.timers == nil {
+		return nil
+	}
+	s := c.x.timers
+	s.mu.Lock()
+	live := slices.Collect(maps.Keys(s.live))
+	s.mu.Unlock()
+	for _, t := range live {
+		t.mu.Lock()
+		p := pendingTimer{t, t.id, t.msg, t.due, t.clock != nil}
+		if t.idle {
+			p.due = c.idleDue(t)
+		} else if t.queued {
+			p.due = t.due.Add(-t.interval)
+		}
+		if !t.stopped && t != c.x.receiveTimer.timer {
+			list = append(list, p)
+		}
+		t.mu.Unlock()
+	}
+	slices.SortFunc(list, func(a, b pendingTimer) int { return a.due.Compare(b.due) })
+	return list
+}
+
+// HasTimers reports whether a timer may still fire.
+func (c *core) HasTimers() bool { return len(c.pendingTimers()) > 0 }
+
+// SaveTimers encodes the pending timers, or returns nil if there are none. Encode the state first, which gives ids
+// to the timers that it refers to. If obstacle is set, it says why none of them can continue.
+func (c *core) SaveTimers(obstacle string) []byte {
+	var list []*actorpb.Timer
+	now := time.Now()
+	for _, p := range c.pendingTimers() {
+		r := &actorpb.Timer{Id: p.id, Remaining: int64(p.due.Sub(now)), Interval: int64(p.t.interval), Idle: p.t.idle, Obstacle: obstacle}
+		var err error
+		if r.Type, r.Message, err = c.encodeOwn(p.msg); err != nil {
+			if endsWithInstance(reflect.TypeOf(p.msg)) {
+				continue
+			}
+			r.Obstacle = cmp.Or(obstacle, strings.ToValidUTF8(err.Error(), "?"))
+		}
+		list = append(list, r)
+	}
+	if list == nil {
+		return nil
+	}
+	data, _ := proto.Marshal(&actorpb.Timers{SavedAt: now.UnixNano(), Timers: list}) // its strings are valid
+	return data
+}
+
+// restoredTimer is a timer between RestoreTimers and the end of Started.
+type restoredTimer struct {
+	t        *timer
+	message  messageKey
+	obstacle string
+	replaced bool
+}
+
+// RestoreTimers makes the timers that SaveTimers has encoded, and connects the handles in the restored state to
+// them. It precedes Started. The caller then calls afterStarted, which returns an error for each timer that is
+// neither restored nor renewed. The timers do not fire before ResumeTimers.
+//
+// The time since the save counts, but a clock that is behind that of the other node delays no timer.
+func (c *core) RestoreTimers(data []byte, handles []Timer) (afterStarted func() (lost []error)) {
+	var saved actorpb.Timers
+	if err := proto.Unmarshal(data, &saved); err != nil {
+		return func() []error { return []error{err} }
+	}
+	now := time.Now()
+	savedAt := now.Add(-max(0, now.Sub(time.Unix(0, saved.GetSavedAt()))))
+	var list []*restoredTimer
+	byID := map[uint64]*timer{}
+	for _, r := range saved.GetTimers() {
+		restored := c.restoreTimer(r)
+		restored.t.id, restored.t.due = r.GetId(), savedAt.Add(time.Duration(r.GetRemaining()))
+		list, byID[r.GetId()] = append(list, restored), restored.t
+	}
+	for _, h := range handles {
+		if h.t != nil && h.t.owner == nil {
+			h.t.successor = byID[h.t.id]
+		}
+	}
+	return func() []error {
+		c.replaceRenewed(list)
+		return discardObstructed(list)
+	}
+}
+
+func (c *core) restoreTimer(r *actorpb.Timer) *restoredTimer {
+	restored := &restoredTimer{message: messageKey{r.GetType(), string(r.GetMessage())}, obstacle: r.GetObstacle()}
+	msg, err := c.decodeOwn(r.GetType(), r.GetMessage())
+	if err == nil {
+		restored.message = c.keyOf(msg) // as this version of the program encodes it
+	} else if restored.obstacle == "" {
+		restored.obstacle = err.Error()
+	}
+	if interval := time.Duration(r.GetInterval()); r.GetIdle() {
+		restored.t = c.newIdleTick(interval, msg)
+	} else {
+		restored.t = c.newTick(interval, msg)
+	}
+	return restored
+}
+
+// discardObstructed stops the timers that cannot continue, and describes those that would have fired.
+func discardObstructed(list []*restoredTimer) (lost []error) {
+	for _, r := range list {
+		if r.obstacle != "" && !r.t.isStopped() {
+			r.t.stop()
+			lost = append(lost, fmt.Errorf("message of type %s: %s", r.message.typ, r.obstacle))
+		}
+	}
+	return lost
+}
+
+// ResumeTimers starts the restored timers. An overdue one fires once, and keeps its phase if it repeats.
+func (c *core) ResumeTimers() {
+	for _, p := range c.pendingTimers() {
+		if !p.started && p.t.resume() {
+			p.t.fire() // on this goroutine, so that overdue timers keep their order
+		}
+	}
+}
+
+// resume starts the clock of a restored timer, and reports whether the caller must fire it.
+func (t *timer) resume() (overdue bool) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	left := time.Until(t.due)
+	t.clock = time.AfterFunc(math.MaxInt64, t.fire)
+	if left > 0 && !t.stopped {
+		t.clock.Reset(left)
+	} else {
+		t.clock.Stop()
+	}
+	return left <= 0
+}
+
+func (t *timer) isStopped() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.stopped
+}

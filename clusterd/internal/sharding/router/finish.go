@@ -1,0 +1,119 @@
+package router
+
+import (
+	"time"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/mailbox"
+)
+
+// Before an entity stops for a move, it finishes the work that cannot move. First it handles its mailbox up to the
+// last message that cannot travel, which it has usually sent to itself. Then it sets messages aside, and runs only
+// callbacks of Go and AskThen, while an ask or its stash waits for one.
+
+// finishTimeout bounds the wait for callbacks, which may depend on the move.
+const finishTimeout = time.Second
+
+// finish is the progress of that work. It is owned by the entity's goroutine.
+type finish struct {
+	local    int         // the messages that cannot travel and are still to be handled
+	deadline *time.Timer // nil until the wait for callbacks begins
+}
+
+// postponeStop is called for each Stop, and reports whether the entity has work to finish first.
+func (e *entity) postponeStop() bool {
+	if e.stopping {
+		return false
+	}
+	q := e.queue
+	if f := q.finish; f != nil {
+		if f.deadline != nil {
+			f.deadline.Stop()
+			e.allowDetach()
+		}
+		q.finish = nil
+		return false
+	}
+	if !e.started || e.failed || !e.isMoving() || !e.mayFinish() {
+		return false
+	}
+	local := e.countLocal()
+	if local == 0 && !e.AwaitsResults() {
+		return false
+	}
+	q.finish = &finish{local: local}
+	e.continueFinishing()
+	return true
+}
+
+func (e *entity) mayFinish() bool { return !e.paused && e.StopIsPlanned() }
+
+// isLocal reports whether msg is a user's message that cannot travel.
+func (e *entity) isLocal(msg any) bool {
+	msg = pa.UnwrapEnvelopeMessage(msg)
+	return isUserMessage(msg) && e.CheckOwn(msg) != nil
+}
+
+// countLocal counts the waiting messages that cannot travel.
+func (e *entity) countLocal() (n int) {
+	count := func(msg any) bool {
+		if e.isLocal(msg) {
+			n++
+		}
+		return false
+	}
+	for _, msg := range e.unhandled {
+		count(msg)
+	}
+	if e.UserMessageCount() > 0 {
+		e.Box.Discard(count)
+	}
+	return n
+}
+
+// awaitsOnlyCallbacks reports whether the entity sets its messages aside, although it has not stopped yet.
+func (e *entity) awaitsOnlyCallbacks() bool {
+	f := e.queue.finish
+	return f != nil && f.local == 0
+}
+
+// isCallback reports whether msg is the result of Go or AskThen. A timer's tick carries a message, and moves.
+func isCallback(msg any) bool {
+	c, ok := msg.(mailbox.Carrier)
+	return ok && c.Carried() == nil
+}
+
+// finishMessage is called after each message that a finishing entity has handled.
+func (e *entity) finishMessage(msg any) {
+	if e.isLocal(msg) {
+		e.queue.finish.local--
+	}
+	e.continueFinishing()
+}
+
+// continueFinishing stops a finishing entity if it is done, or cannot continue.
+func (e *entity) continueFinishing() {
+	switch f := e.queue.finish; {
+	case f == nil:
+	case !e.mayFinish() || f.local == 0 && (e.failed || !e.AwaitsResults()):
+		e.Box.PostSystemMessage(&pa.Stop{})
+	case f.local == 0 && f.deadline == nil:
+		e.queue.lock()
+		e.flags |= awaitsCallbacks
+		if r := e.queue.slot.release; r != nil {
+			r.stalled = true // so that the wait does not slow the whole move
+		}
+		e.queue.unlock()
+		f.deadline = time.AfterFunc(finishTimeout, func() {
+			e.allowDetach() // a callback may hang
+			e.Box.PostSystemMessage(&pa.Stop{})
+		})
+	}
+}
+
+func (e *entity) allowDetach() {
+	e.queue.lock()
+	defer e.queue.unlock()
+	e.flags &^= awaitsCallbacks
+}
