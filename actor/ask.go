@@ -177,7 +177,8 @@ var errNoKind = withText(ErrNoActor, "actor: no such actor: this node does not k
 //
 // The callback runs in the actor, so it may access the actor's state. It is never called if the
 // actor stops or restarts first. The ask fails with ErrTimeout after d, or earlier if
-// [Envelope.Within] set a shorter timeout.
+// [Envelope.Within] set a shorter timeout. The reply stays behind the messages that the receiver has
+// sent to this actor before it.
 //
 // If a stop, restart or move drops the callback, the ask whose handler called AskThen fails with
 // [ErrAnswerLost], as described for [Go].
@@ -249,7 +250,7 @@ type askContinuation struct {
 	internalMessage
 	core     *core
 	gen      uint32 // of the behavior that asks
-	corr     uint64
+	corr     uint64 // only its high bits until the ask is registered
 	answer   any
 	callback func(answer any) // runs in the actor
 }
@@ -275,7 +276,7 @@ func (a *askContinuation) run() {
 
 // addAsk registers an ask of this actor. The callback runs in the actor.
 func (c *core) addAsk(to *pa.PID, d time.Duration, callback func(answer any)) (uint64, error) {
-	a := &askContinuation{core: c, gen: c.gen, callback: callback}
+	a := &askContinuation{core: c, gen: c.gen, corr: c.askTag(), callback: callback}
 	corr, err := c.sys.asks.add(pendingAsk{to: to, continuation: a}, d)
 	if err != nil {
 		return 0, err

@@ -21,7 +21,7 @@ const (
 
 // A correlation id has the shard in its low bits and the shard's sequence number above them. The
 // sequence starts at random in each incarnation, so a late answer matches no other ask, even if
-// it was meant for an earlier incarnation.
+// it was meant for an earlier incarnation. An actor replaces the high bits; see [core.askTag].
 const (
 	askShards      = 1 << shardBits
 	shardBits      = 4
@@ -97,6 +97,9 @@ func (a *askTable) add(c pendingAsk, d time.Duration) (uint64, error) {
 	}
 	sh.seq++
 	corr := sh.seq<<shardBits | n
+	if c.continuation != nil {
+		corr = c.continuation.corr | corr&(1<<orderKeyShift-1)
+	}
 	if d != forever {
 		now := a.now()
 		c.deadline = now + min(max(d, 0), maxTimeout)

@@ -135,7 +135,7 @@ func (c *core) self() *pa.PID {
 // id returns the Id of the actor's PID. Any goroutine may call it.
 func (c *core) id() string {
 	if c.name == nil {
-		return c.sys.anonymousID(c.num)
+		return c.sys.anonymousID(c.num) + c.orderKeySuffix()
 	}
 	return *c.name
 }

@@ -64,7 +64,7 @@ func (s *System) anonymousID(n uint64) string {
 
 // wasIssued reports whether an id is that of an anonymous actor of this incarnation.
 func (s *System) wasIssued(id string) bool {
-	last := id[strings.LastIndexByte(id, '/')+1:]
+	last, _, _ := cutOrderKey(id[strings.LastIndexByte(id, '/')+1:])
 	n, ok := strings.CutPrefix(last, s.anonPrefix)
 	if !ok || len(n) <= tagLen {
 		return false

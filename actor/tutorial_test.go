@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -219,27 +218,6 @@ type Follow struct {
 }
 
 var _ = remote.RegisterType[Follow]("polls.Follow")
-
-type Page struct {
-	Lines []string
-	Last  bool
-}
-
-func export(to actor.Ref[Page], lines []string) {
-	for chunk := range slices.Chunk(lines, 100) {
-		to.Tell(Page{Lines: chunk})
-	}
-	to.Tell(Page{Last: true}) // a reply could arrive before the pages
-}
-
-func TestExportEndsWithItsLastPage(t *testing.T) {
-	actortest.Run(t, func(k *actortest.Kit) {
-		pages := actortest.NewProbe[Page](k)
-		export(pages.Ref(), []string{"soup"})
-		pages.Want(Page{Lines: []string{"soup"}})
-		pages.Want(Page{Last: true})
-	})
-}
 
 // Every block of Go in the tutorial stands in this file, so what it says compiles
 // and runs. Indentation does not count.

@@ -31,31 +31,98 @@ const barrierID = "$transport"
 
 var _ interface {
 	AwaitDelivery(context.Context, time.Duration, bool) bool
+	AwaitPeer(context.Context, time.Duration, string) bool
+	Probe(context.Context, time.Duration, string) bool
+	Stalled(time.Duration, string) bool
 } = barrierProcess{}
 
-// AwaitDelivery waits until the tells, asks and publications queued so far are acknowledged, or ctx ends,
-// and reports whether all were. It skips the lanes on which a marker has been waiting for timeout.
-// If replies is set, it also waits for the lane of calls and replies.
-func (b barrierProcess) AwaitDelivery(ctx context.Context, timeout time.Duration, replies bool) bool {
-	var markers []*marker
-	complete := true
-	for _, p := range b.succession.current.Load().allPeers() {
+// AwaitDelivery waits until the messages of local senders that are queued for actors and topics have been
+// acknowledged, and reports whether all were. If all is set, it also waits for calls and forwarded messages.
+// It gives up when ctx ends, and on a peer that has acknowledged nothing on a lane for timeout.
+func (b barrierProcess) AwaitDelivery(ctx context.Context, timeout time.Duration, all bool) bool {
+	return awaitMarkers(ctx, timeout, b.succession.current.Load().allPeers(), func(q *userQueue) bool {
+		return (q.joinsBarrier() || all && q.l.index == callLane) && q.hasUnacked(all)
+	})
+}
+
+// AwaitPeer is like AwaitDelivery for one peer, and includes forwarded messages. For a client, it includes all lanes.
+func (b barrierProcess) AwaitPeer(ctx context.Context, timeout time.Duration, address string) bool {
+	return awaitMarkers(ctx, timeout, b.peersAt(address), func(q *userQueue) bool {
+		return (q.joinsBarrier() || actor.IsTunnelAddress(address)) && q.hasUnacked(true)
+	})
+}
+
+// Probe waits for a round trip on a peer's lane for services. It gives up like AwaitDelivery.
+func (b barrierProcess) Probe(ctx context.Context, timeout time.Duration, address string) bool {
+	return awaitMarkers(ctx, timeout, b.peersAt(address), func(q *userQueue) bool { return q.l.index == serviceLane })
+}
+
+// Stalled reports whether a wait for a peer would give up immediately.
+func (b barrierProcess) Stalled(timeout time.Duration, address string) bool {
+	return slices.ContainsFunc(b.peersAt(address), func(p *peer) bool {
+		return p.silence() >= timeout || slices.ContainsFunc(p.users, func(q *userQueue) bool { return q.l.down.Load() })
+	})
+}
+
+func (b barrierProcess) peersAt(address string) []*peer {
+	return b.succession.current.Load().peersAt(address)
+}
+
+// awaitMarkers queues markers on the selected lanes, and reports whether all were acknowledged.
+func awaitMarkers(ctx context.Context, timeout time.Duration, peers []*peer, selects func(*userQueue) bool) bool {
+	markers, complete := make([][]*marker, len(peers)), true
+	for i, p := range peers {
 		for _, q := range p.users {
-			if q.joinsBarrier() || replies && q.l.index == callLane {
-				pending, ok := q.mark(timeout)
-				markers, complete = append(markers, pending...), complete && ok
+			if !selects(q) {
+				continue
 			}
+			if p.silence() >= timeout { // further markers would pile up
+				complete = false
+				break
+			}
+			pending, ok := q.mark()
+			markers[i], complete = append(markers[i], pending...), complete && ok
 		}
 	}
-	for _, m := range markers {
-		select {
-		case <-m.ended:
-			complete = complete && m.acked
-		case <-ctx.Done():
-			return false
+	for i, p := range peers {
+		for _, m := range markers[i] {
+			complete = p.awaitMarker(ctx, timeout, m) && complete
 		}
 	}
 	return complete
+}
+
+// awaitMarker reports whether m is acknowledged before ctx ends, or the peer has been silent for timeout.
+func (p *peer) awaitMarker(ctx context.Context, timeout time.Duration, m *marker) bool {
+	for {
+		select {
+		case <-m.ended:
+			return m.acked
+		default:
+		}
+		left := timeout - p.silence()
+		if left <= 0 || ctx.Err() != nil {
+			return false
+		}
+		select {
+		case <-m.ended:
+		case <-time.After(left):
+		case <-ctx.Done():
+		}
+	}
+}
+
+// silence returns the longest time for which a lane with a marker has had no acknowledgement. Markers outlast
+// the waits that give up on them, so a silent peer delays only the first wait.
+func (p *peer) silence() (longest time.Duration) {
+	for _, q := range p.users {
+		q.mu.Lock()
+		if len(q.markers) > 0 {
+			longest = max(longest, min(time.Since(q.markers[0].queuedAt), time.Since(q.window.ackedAt)))
+		}
+		q.mu.Unlock()
+	}
+	return longest
 }
 
 // joinsBarrier reports whether a sender that changes its route could overtake the messages of q. It
@@ -64,18 +131,15 @@ func (q *userQueue) joinsBarrier() bool {
 	return q.l.index < maxActorLanes || q.l.index == topicLane && !actor.IsTunnelAddress(q.l.p.address)
 }
 
-// mark returns markers that together follow all queued messages. It returns false instead if waiting
-// is pointless, so that a peer that is dead or overloaded does not delay every barrier.
-func (q *userQueue) mark(timeout time.Duration) (pending []*marker, ok bool) {
+// mark returns markers that together follow all queued messages. It returns false instead if the peer
+// is removed or cannot be dialed.
+func (q *userQueue) mark() (pending []*marker, ok bool) {
 	wake := false
 	defer func() { q.wakeLaneIf(wake) }()
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.hasOwnMessages() {
-		return nil, true
-	}
 	n := len(q.markers)
-	if q.refuseErr != nil || q.l.down.Load() || n > 0 && time.Since(q.markers[0].queuedAt) >= timeout {
+	if q.refuseErr != nil || q.l.down.Load() {
 		return nil, false
 	}
 	if n == 0 || q.markers[n-1].sent != q.stats.sent.Load() {
@@ -89,10 +153,12 @@ func (q *userQueue) mark(timeout time.Duration) (pending []*marker, ok bool) {
 	return slices.Clone(q.markers), true
 }
 
-// hasOwnMessages reports whether an unacknowledged message may come from a sender on this node. q.mu is held.
-func (q *userQueue) hasOwnMessages() bool {
-	isOwn := func(b *batch) bool { return b.count > b.forwarded }
-	return len(q.flows.byReceiver) > 0 || slices.ContainsFunc(q.open, isOwn) || slices.ContainsFunc(q.window.frames, isOwn)
+// hasUnacked reports whether a message is unacknowledged. Those of other nodes count only if forwarded is set.
+func (q *userQueue) hasUnacked(forwarded bool) bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	counts := func(b *batch) bool { return b.count > b.forwarded || forwarded && b.count > 0 }
+	return len(q.flows.byReceiver) > 0 || slices.ContainsFunc(q.open, counts) || slices.ContainsFunc(q.window.frames, counts)
 }
 
 // isForwarded reports whether id addresses an entity with a hop count above one. The old home of an

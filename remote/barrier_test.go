@@ -1,7 +1,6 @@
 package remote
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
@@ -11,10 +10,8 @@ const barrierTimeout = 2 * time.Second
 
 // passBarrier returns how long a barrier takes, and whether all messages arrived.
 func (n *node) passBarrier() (time.Duration, bool) {
-	ctx, cancel := context.WithTimeout(n.t.Context(), barrierTimeout)
-	defer cancel()
 	start := time.Now()
-	ok := barrierProcess{succession: n.r.succession}.AwaitDelivery(ctx, barrierTimeout, false)
+	ok := barrierProcess{succession: n.r.succession}.AwaitDelivery(n.t.Context(), barrierTimeout, false)
 	return time.Since(start), ok
 }
 
@@ -57,6 +54,20 @@ func TestBarrierFollowsLargeMessagesAcrossABreak(t *testing.T) {
 		}
 		if _, ok := a.passBarrier(); !ok || len(b.mails()) != 4 {
 			t.Errorf("the second barrier returned %v after %d messages, want true after 4", ok, len(b.mails()))
+		}
+	})
+}
+
+func TestBarrierWaitsForAPeerThatMakesProgress(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		c.Slow("a:1", "b:1", 100*time.Millisecond)
+		const n = 100
+		for range n {
+			a.tell(b.pid("box/1"), strings.Repeat("x", 60<<10))
+		}
+		if took, ok := a.passBarrier(); !ok || len(b.mails()) != n || took < 2*barrierTimeout {
+			t.Errorf("the barrier returned %v after %v and %d messages, want true after %d", ok, took, len(b.mails()), n)
 		}
 	})
 }

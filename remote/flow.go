@@ -16,16 +16,16 @@ import (
 
 // flows holds the flows of one queue. The queue's lock guards it.
 type flows struct {
-	byReceiver   map[string]*flow // by receiverOf
-	roundRobin   []*flow          // the first is served next
-	partialBytes int              // total size of the partly sent transfers
-	partialCount int              // number of partly sent transfers
-	blocked      *transfer        // the oldest transfer that waits for space at the peer; later ones wait behind it
+	byReceiver   map[receiver]*flow
+	roundRobin   []*flow   // the first is served next
+	partialBytes int       // total size of the partly sent transfers
+	partialCount int       // number of partly sent transfers
+	blocked      *transfer // the oldest transfer that waits for space at the peer; later ones wait behind it
 	lastID       uint64
 }
 
 type flow struct {
-	to    string
+	to    receiver
 	after uint64     // the flow starts once the lane has taken this many shared batches
 	items []flowItem // oldest first
 }
@@ -39,7 +39,7 @@ type flowItem struct {
 // transfer is one large message, whose envelope is sent in fragments.
 type transfer struct {
 	id           uint64
-	to           string
+	to           receiver
 	head         []byte // the envelope up to its payload
 	payload      []byte
 	off          int // bytes of head and payload that the lane has taken
@@ -67,9 +67,9 @@ func (t *transfer) nextFragment() []byte {
 // fragmentBytes is the size of a fragment's data. The first and last fragments may be shorter.
 const fragmentBytes = 64 << 10
 
-func (fs *flows) add(to string, after uint64) *flow {
+func (fs *flows) add(to receiver, after uint64) *flow {
 	if fs.byReceiver == nil {
-		fs.byReceiver = make(map[string]*flow)
+		fs.byReceiver = make(map[receiver]*flow)
 	}
 	f := &flow{to: to, after: after}
 	fs.byReceiver[to] = f

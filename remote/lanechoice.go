@@ -15,7 +15,7 @@ const maxActorLanes = 60
 // The dedicated lanes each carry one kind of traffic, so that a flood delays no other kind. Their
 // indexes are the same on all nodes, and leave the last one to [peer.knownUIDStillAnswers].
 const (
-	callLane    = maxActorLanes + iota // typed calls, admin requests, and replies to asks
+	callLane    = maxActorLanes + iota // typed calls, admin requests, and replies to callers outside actors
 	serviceLane                        // protocols, such as Raft and the gossip of subscriptions
 	topicLane                          // publications
 )
@@ -26,16 +26,19 @@ var dedicatedLaneNames = [...]string{"calls", "services", "topics"}
 // adminID receives the admin requests of other nodes. It lacks the "$" because released nodes use this name.
 const adminID = "pando.admin"
 
-// dedicatedLaneOf returns the lane for the id of a service, or false for that of an actor or entity.
+// dedicatedLaneOf returns the lane for the id of a service, or false for one that leads to an actor or entity.
 // The package that owns an id checks it in its tests; see clusterd/architecture.md.
 func dedicatedLaneOf(id string) (index uint32, ok bool) {
 	if id == "" || id[0] != '$' {
 		return callLane, id == adminID
 	}
 	switch service, rest, _ := strings.Cut(id, "/"); service {
-	case "$ask", "$flushed", "$durable.list", "$entity.process":
+	case "$ask":
+		_, toActor := actor.OrderKey(id)
+		return callLane, !toActor
+	case "$flushed", "$durable.list", "$entity.process":
 		return callLane, true
-	case "$durable.groups", "$spread", "$ring", "$gateway-leaves", "$subscribers-leave":
+	case "$durable.groups", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers-leave":
 		return serviceLane, true
 	case "$client":
 		return serviceLane, rest == "hello//" || rest == "confirm///"
@@ -68,7 +71,7 @@ func (p *peer) queueFor(id string) *userQueue {
 	if len(queues) == 1 {
 		return queues[0]
 	}
-	return queues[xxhash.Sum64String(receiverOf(id))%uint64(len(queues))]
+	return queues[int(receiverOf(id))%len(queues)]
 }
 
 // queueAt returns the queue of a user lane, or that of the last actor lane if there is no such lane here.
@@ -82,13 +85,17 @@ func (p *peer) queueAt(index uint32) *userQueue {
 
 func (p *peer) actorQueues() []*userQueue { return p.users[:len(p.users)-len(dedicatedLaneNames)] }
 
-// receiverOf returns the part of an id that identifies its receiver, whose messages must stay in order. It
-// drops the UID. In a service's id, which begins with "$", it also drops everything before the last "//",
-// where services put data that varies between messages.
-func receiverOf(id string) string {
-	if id != "" && id[0] == '$' {
-		id = id[max(0, strings.LastIndex(id, "//")):]
+// receiver identifies an actor, entity or service, whose messages must stay in order. Two may have the same.
+type receiver uint16
+
+// receiverOf returns the receiver that an id leads to, also by way of a client's gateway.
+func receiverOf(id string) receiver {
+	if relayed, ok := strings.CutPrefix(id, viaPrefix); ok {
+		_, id, _ = strings.Cut(relayed, "/")
 	}
-	id, _, _ = actor.CutUID(id)
-	return id
+	key, ordered := actor.OrderKey(id)
+	if !ordered {
+		return receiver(xxhash.Sum64String(id)) // a large reply must not delay the others
+	}
+	return receiver(key)
 }

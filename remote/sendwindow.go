@@ -21,7 +21,8 @@ type sendWindow struct {
 	fragments    int       // total size of the fragments in frames
 	seq          uint64    // sequence number of the newest frame
 	ack          uint64    // the highest number that was acknowledged
-	waitingSince time.Time // when ack last advanced, or the wait for it began
+	ackedAt      time.Time // when ack last advanced
+	waitingSince time.Time // the same, or when the wait for it began
 }
 
 // isFull reports whether the window has reached maxInFlight frames or the given size.
@@ -71,7 +72,7 @@ func (w *sendWindow) acknowledge(seq uint64, now time.Time) bool {
 		return false
 	}
 	if seq > w.ack {
-		w.ack, w.waitingSince = seq, now
+		w.ack, w.ackedAt, w.waitingSince = seq, now, now
 	}
 	return true
 }

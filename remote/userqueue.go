@@ -3,6 +3,7 @@ package remote
 import (
 	"context"
 	"fmt"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"unicode/utf8"
@@ -109,10 +110,10 @@ func newUserQueue(l *lane, first uint64) *userQueue {
 }
 
 // push appends a message. It never blocks. It keeps the payload of a large message. If other lanes have
-// used up the quota of actors, it draws on half of the reserve for failure replies.
+// used up the quota of actors, it draws on half of the reserve for failure replies. So does a reply to an actor.
 func (q *userQueue) push(e *wire.Outgoing, c class) error {
 	err := q.pushUpTo(e, c, q.quota.limit)
-	if err == actor.ErrMailboxFull && c == ofActors && !q.isLoaded() {
+	if err == actor.ErrMailboxFull && c == ofActors && (!q.isLoaded() || q.l.index < maxActorLanes && strings.HasPrefix(e.To.S, askPrefix)) {
 		return q.pushUpTo(e, c, q.quota.limit+q.quota.limit/16)
 	}
 	return err

@@ -63,8 +63,8 @@ func TestSentPublicationsDoNotDelayBarriers(t *testing.T) {
 		publish(k, i, "buffered")
 		wantHeard(k, "buffered", l)
 		began := time.Now()
-		if ok := barrier.Wait(k.T.Context(), k.Node(i).System()); !ok || time.Since(began) > 0 {
-			k.T.Errorf("the barrier returned %t after %v, want true immediately", ok, time.Since(began))
+		if err := barrier.Wait(k.T.Context(), k.Node(i).System()); err != nil || time.Since(began) > 0 {
+			k.T.Errorf("the barrier returned %v after %v, want nil immediately", err, time.Since(began))
 		}
 	})
 }

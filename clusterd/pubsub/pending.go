@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
@@ -77,6 +78,8 @@ func (h *mediator) Stopped() {
 
 // flush waits until no publication is buffered.
 func (q *pending) flush(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, barrier.Timeout) // the buffer makes no progress until it is released
+	defer cancel()
 	inbox.Poll(ctx, func() bool {
 		q.mu.Lock()
 		defer q.mu.Unlock()

@@ -21,7 +21,7 @@ func TestBarrierSkipsForwardedMessages(t *testing.T) {
 	for hops := 1; hops <= maxHops; hops++ {
 		id := new(Tokens).address(target{kind: "cart", id: "7", hops: hops}, member.Node{UID: 1}).Id
 		lanetest.Queue(t, id, func(sys *actor.System, _ *remote.Remote) {
-			if got, want := barrier.Wait(context.Background(), sys), hops > 1; got != want {
+			if got, want := barrier.Wait(context.Background(), sys) == nil, hops > 1; got != want {
 				t.Errorf("barrier behind an unacknowledged message for %q: got %t, want %t; see remote/barrier.go", id, got, want)
 			}
 		})
