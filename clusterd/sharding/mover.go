@@ -64,7 +64,8 @@ import (
 //
 // Before any entity moves, it handles its mailbox up to the last message that cannot travel, such as one of an
 // unregistered type that it has sent to itself. Later messages of that sort become dead letters. It then waits up to
-// a second for the callbacks of actor.Go and actor.AskThen, if an ask or its stash may depend on them.
+// a second for the callbacks of actor.Go and actor.AskThen, if an ask or its stash may depend on them. Meanwhile
+// it handles tells up to the next ask. That ask and the messages behind it move, so a callback can overtake them.
 type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error

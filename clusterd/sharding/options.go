@@ -31,7 +31,8 @@ type kindOptions struct {
 // state is discarded, and its next message starts a new instance.
 //
 // An entity is not idle while a handler, actor.Go or actor.AskThen is in progress. A stashed
-// message or a pending reply keeps it running for up to ten minutes. Timers do not keep it running.
+// message or a pending reply keeps it running for up to ten minutes. Timers do not keep it running,
+// and end with it. The node logs a warning for the first entity of the kind that loses one.
 // By default entities are never passivated.
 func PassivateAfter(idle time.Duration) Option {
 	return option(func(h *kindOptions) { h.Idle = idle })

@@ -55,7 +55,7 @@ const (
 	stopsItself
 	stateFinal      // see [entity.finalizeState]
 	ended           // its actor has ended, and it is emptying its mailbox
-	awaitsCallbacks // see [entity.continueFinishing]; it must not be detached meanwhile
+	awaitsCallbacks // see [entity.continueFinishing]; it gets messages, and must not be detached
 )
 
 // has reports whether a flag is set. Callers hold the lock.
@@ -181,7 +181,7 @@ func (e *entity) InvokeUserMessage(msg any) {
 		e.unhandled = append(e.unhandled, msg)
 	case e.mustPause():
 		e.pause(msg)
-	case e.awaitsOnlyCallbacks():
+	case e.awaitsOnlyCallbacks(msg):
 		if isCallback(msg) {
 			e.handle(msg)
 		} else {

@@ -9,8 +9,9 @@ import (
 )
 
 // Before an entity stops for a move, it finishes the work that cannot move. First it handles its mailbox up to the
-// last message that cannot travel, which it has usually sent to itself. Then it sets messages aside, and runs only
-// callbacks of Go and AskThen, while an ask or its stash waits for one.
+// last message that cannot travel, which it has usually sent to itself. Then it waits for the callbacks of Go and
+// AskThen, while an ask or its stash depends on one. Meanwhile it handles tells, since a reply must stay behind
+// those of its sender. A further ask could prolong the wait, so from the first one on it runs only callbacks.
 
 // finishTimeout bounds the wait for callbacks, which may depend on the move.
 const finishTimeout = time.Second
@@ -72,11 +73,14 @@ func (e *entity) countLocal() (n int) {
 	return n
 }
 
-// awaitsOnlyCallbacks reports whether the entity sets its messages aside, although it has not stopped yet.
-func (e *entity) awaitsOnlyCallbacks() bool {
+// awaitsOnlyCallbacks reports whether the entity sets messages aside from msg on, although it has not stopped yet.
+func (e *entity) awaitsOnlyCallbacks(msg any) bool {
 	f := e.queue.finish
-	return f != nil && f.local == 0
+	return f != nil && f.local == 0 && (len(e.unhandled) > 0 || pa.UnwrapEnvelopeSender(msg) != nil)
 }
+
+// deliversWhileStopping reports whether the entity still gets its messages. Callers hold the lock.
+func (q *queue) deliversWhileStopping() bool { return q.entity != nil && q.entity.has(awaitsCallbacks) }
 
 // isCallback reports whether msg is the result of Go or AskThen. A timer's tick carries a message, and moves.
 func isCallback(msg any) bool {
@@ -86,8 +90,8 @@ func isCallback(msg any) bool {
 
 // finishMessage is called after each message that a finishing entity has handled.
 func (e *entity) finishMessage(msg any) {
-	if e.isLocal(msg) {
-		e.queue.finish.local--
+	if f := e.queue.finish; f.local > 0 && e.isLocal(msg) {
+		f.local--
 	}
 	e.continueFinishing()
 }
@@ -104,7 +108,7 @@ func (e *entity) continueFinishing() {
 		if r := e.queue.slot.release; r != nil {
 			r.stalled = true // so that the wait does not slow the whole move
 		}
-		e.queue.unlock()
+		e.tokens.drain(e.queue)
 		f.deadline = time.AfterFunc(finishTimeout, func() {
 			e.allowDetach() // a callback may hang
 			e.Box.PostSystemMessage(&pa.Stop{})

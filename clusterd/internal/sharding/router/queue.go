@@ -242,6 +242,9 @@ func (r *Router) step(q *queue) bool {
 	case (q.parked != nil || q.awaitsDetached()) && r.hasDeliverable(q):
 		r.park(q)
 		return true
+	case q.deliversWhileStopping() && r.hasDeliverable(q):
+		r.tokens.deliverBuffered(q)
+		return true
 	case s.state == here:
 		return r.owner(s.key).stepLocal(q)
 	case elsewhere && r.hasDeliverable(q):

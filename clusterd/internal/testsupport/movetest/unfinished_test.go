@@ -158,7 +158,7 @@ func TestAskOutlivesAMove(t *testing.T) {
 
 // Only an ask or the stash makes a move wait, and for no more than a second.
 func TestWaitForCallbacksIsBounded(t *testing.T) {
-	for step, want := range map[string]string{"asked": "started@1 queued@1", "told": "started@0 queued@0"} {
+	for step, want := range map[string]string{"asked": "started@1", "told": "started@0"} {
 		t.Run(step, func(t *testing.T) {
 			runScript(t, script{
 				started: afterEvent(func(b *scripted, _ *actor.Context[any]) { b.stage.report("started") }),
@@ -177,7 +177,6 @@ func TestWaitForCallbacksIsBounded(t *testing.T) {
 						}
 					})
 				}
-				time.AfterFunc(900*time.Millisecond, func() { s.tell("queued") })
 				time.Sleep(10 * time.Millisecond)
 				s.move()
 				caller.Wait()
@@ -185,6 +184,31 @@ func TestWaitForCallbacksIsBounded(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestReplyStaysBehindTellsWhileAMoveWaitsForIt(t *testing.T) {
+	var exporter actor.Ref[note]
+	runScript(t, script{steps: steps{"export": func(b *scripted, c *actor.Context[any]) {
+		caller := c.Replier()
+		actor.AskThen(c, exporter.With(note{}), time.Second, func(int, error) any { caller.Reply(1); return "reply" })
+	}}}, func(s *stage) {
+		entity := s.entityFrom(3)
+		exporter = spawn(s.Kit, 3, 3, func(c *actor.Context[note], _ note) {
+			time.Sleep(900 * time.Millisecond)
+			entity.Tell("page")
+			c.Reply(1)
+		})
+		var caller sync.WaitGroup
+		caller.Go(func() {
+			if _, err := actor.Ask[int](context.Background(), s.entity.With("export").Within(time.Minute)); err != nil {
+				s.T.Error(err)
+			}
+		})
+		time.Sleep(10 * time.Millisecond)
+		s.move()
+		caller.Wait()
+		s.want("page reply")
+	})
 }
 
 func TestQueuedMessagesThatCannotTravelAreHandledFirst(t *testing.T) {
