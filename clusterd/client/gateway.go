@@ -16,7 +16,6 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
@@ -44,7 +43,6 @@ type (
 		Last  bool           `json:"last,omitempty"`  // the client sends nothing more here
 
 		Switching bool `json:"switching,omitempty"` // the client still needs this leaving gateway
-		Arriving  bool `json:"arriving,omitempty"`  // the client is about to switch to this gateway
 	}
 	subscription struct {
 		Topic string `json:"topic"`
@@ -162,9 +160,6 @@ func (g *gateway) handlePing(client string, text []byte) []byte {
 	} else {
 		answer.Refused, answer.Lost = g.subscribe(client, hello)
 		g.noteSwitch(client, hello, len(answer.Nodes) == 0)
-		if r := router.Of(g.node.System()); r != nil && hello.Arriving {
-			r.SenderArrived()
-		}
 	}
 	b, err := json.Marshal(answer)
 	if err != nil {

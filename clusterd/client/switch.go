@@ -83,7 +83,7 @@ func (c *Client) reroute(ctx context.Context, others []string) {
 // chooseGateway returns a random gateway that replies and is not leaving too, or else any.
 func (c *Client) chooseGateway(ctx context.Context, others []string) string {
 	for _, i := range rand.Perm(len(others)) {
-		if answer, err := c.roundTrip(ctx, others[i], ping{Arriving: true}); err == nil && answer.stays() {
+		if answer, err := c.roundTrip(ctx, others[i], ping{}); err == nil && answer.stays() {
 			return others[i]
 		}
 	}

@@ -1,14 +1,13 @@
 package sharding
 
 import (
-	"context"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
 // slowBarrier is how long slots at the barrier hold up the next ones. Otherwise each batch of a leave
@@ -23,6 +22,7 @@ const maxStateAtBarrier = 1 << 20
 // from their next home then cannot overtake it. Only add may be called outside the node's goroutine.
 type closedSlots struct {
 	node    node
+	tokens  *router.Tokens
 	batches []*closedBatch
 	waiters sync.WaitGroup
 
@@ -36,7 +36,6 @@ type closedBatch struct {
 	stateBytes int
 	slowAt     time.Time // zero once the slots were reported as stalled
 	passed     atomic.Bool
-	cancel     context.CancelFunc
 }
 
 // add records that nothing runs in some slots any more.
@@ -95,8 +94,7 @@ func (c *closedSlots) takeFresh() []placement.Stopped {
 }
 
 func (c *closedSlots) startBarrier(now time.Time, list []placement.Stopped) {
-	ctx, cancel := context.WithCancel(context.Background())
-	b := &closedBatch{slots: list, slowAt: now.Add(slowBarrier), cancel: cancel}
+	b := &closedBatch{slots: list, slowAt: now.Add(slowBarrier)}
 	for _, in := range list {
 		for _, state := range in.States {
 			b.stateBytes += len(state.Data)
@@ -104,18 +102,14 @@ func (c *closedSlots) startBarrier(now time.Time, list []placement.Stopped) {
 	}
 	c.batches = append(c.batches, b)
 	c.waiters.Go(func() {
-		defer cancel()
-		barrier.Wait(ctx, c.node.System()) // the slots move even if it gives up
+		c.tokens.AwaitSent() // the slots move even if it gives up
 		b.passed.Store(true)
 		c.node.Poke(serviceName)
 	})
 }
 
-// discard forgets all slots, and ends their barriers.
+// discard forgets all slots. The tokens must have been stopped or reset, which ends the barriers.
 func (c *closedSlots) discard() {
-	for _, b := range c.batches {
-		b.cancel()
-	}
 	c.waiters.Wait()
 	c.batches = nil
 	c.takeFresh()

@@ -95,7 +95,7 @@
 // network partition or a process pause. A node that loses its lease buffers messages in order and
 // cancels the contexts of running handlers. Delivery is at most once, and a planned move neither loses
 // nor duplicates messages. Messages from one sender to one entity arrive in order, even while the entity
-// or the sender moves. The exceptions to order, such as two moves within 5 s, are listed in
+// or the sender moves. The exceptions to order, such as a node that fails, are listed in
 // https://github.com/pando-go/pando/blob/main/docs/reference/limits.md#order-of-messages.
 //
 // # Limits

@@ -89,9 +89,6 @@ func TestOrderOfThirdSenders(t *testing.T) {
 				t.Errorf("room %d has %d messages, want %d", r, len(lines), len(senders)*each)
 			}
 		}
-		if n := p.attached.(*service).tokens.Markers.Load(); n == 0 {
-			t.Error("no marker was sent")
-		}
 	})
 }
 

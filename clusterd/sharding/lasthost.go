@@ -2,6 +2,7 @@ package sharding
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -51,10 +52,15 @@ func (s *service) StopEntities(ctx context.Context) bool {
 	return true
 }
 
+var errUnconfirmed = errors.New("sharding: messages may be lost or out of order, because they were still under way when the leave ran out of time; raise LeaveTimeout")
+
 // HandOffError implements core.EntityHost.
 func (s *service) HandOffError() error {
 	if !s.stopsGracefully.Load() {
 		return nil
+	}
+	if s.tokens.TimedOut() || s.unconfirmed.Load() {
+		return errors.Join(s.tokens.TakeSnapshotError(), errUnconfirmed)
 	}
 	return s.tokens.TakeSnapshotError()
 }

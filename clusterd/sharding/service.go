@@ -28,10 +28,11 @@ type service struct {
 	machine   *placement.Machine // made by the first call, when all kinds are known
 	nextTick  time.Time          // what Tick returned last
 	leaving   bool
-	dueAt     time.Time // when the hand-off of a leave should be complete
-	hurryAt   time.Time // when the next placement.Hurry is due; zero unless the node is leaving
-	idleSince time.Time // since when everything is handed off; zero = it is not
-	misrouted uint64    // messages that had come for moved slots when the grace period began
+	dueAt     time.Time   // when the hand-off of a leave should be complete
+	hurryAt   time.Time   // when the next placement.Hurry is due; zero unless the node is leaving
+	idleSince time.Time   // since when everything is handed off; zero = it is not
+	misrouted uint64      // messages that had come for moved slots when the grace period began
+	confirmed func() bool // the members' messages by way of this node have arrived; nil until it is idle
 	drained   bool
 
 	settings Settings
@@ -41,12 +42,17 @@ type service struct {
 	loadDue  time.Time // when the next report of the load is due
 	shutdown bool      // the whole cluster stops
 	closed   closedSlots
+	inputs   inputs
 
+	unconfirmed     atomic.Bool // the node has left before confirmed returned true
 	stopsGracefully atomic.Bool // FinishWork was called
 	halted          atomic.Bool // StopEntities was called
 }
 
 var _ clusterd.Attached = (*service)(nil)
+
+// routerKey is the metadata key of the members that answer requests about routes.
+const routerKey = "sharding.routes"
 
 // newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
@@ -57,8 +63,13 @@ func newService(n node) (*service, error) {
 	s.tokens, err = router.NewTokens(router.TokensConfig{
 		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
 		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.closed.add, SlotsRefused: s.slotsRefused,
+		Step: func(in placement.Input) { s.inputs.add(in); n.Poke(serviceName) },
 	})
-	return s, err
+	if err != nil {
+		return nil, err
+	}
+	s.closed.tokens = s.tokens
+	return s, n.PublishMeta(routerKey, "1")
 }
 
 func (s *service) ensureMachine() *placement.Machine {
@@ -79,7 +90,9 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	for _, kind := range s.tokens.Kinds() {
 		s.updateMoveLimit(kind)
 	}
+	routers := map[member.Node]bool{}
 	for _, m := range v.Members {
+		routers[m.Node] = slices.ContainsFunc(m.Info.Meta, func(p member.Pair) bool { return p.Key == routerKey })
 		in.Members = append(in.Members, placement.Member{
 			Node: m.Node, Status: m.Status, Kinds: m.Info.Kinds, Weight: weightOf(m.Info), Version: m.Info.Version, UpNumber: m.UpNumber,
 			Numbered: numberedCounts(m.Info),
@@ -90,7 +103,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	if s.settings.bareTerm {
 		cluster = ""
 	}
-	s.tokens.SetView(&router.View{View: in, Cluster: cluster})
+	s.tokens.SetView(&router.View{View: in, Cluster: cluster, Routers: routers})
 	s.step(in)
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 	for kind, role := range s.roles { // order: only of the log
@@ -143,6 +156,7 @@ func (s *service) Leaving() {
 	s.leaving = true
 	s.dueAt = now.Add(leavetime.Of(s.node.System()).Allow(now, leavetime.NoLimit, leavetime.Rest))
 	s.hurryAt = s.dueAt.Add(-hurryPeriod)
+	s.tokens.Leaving()
 	s.maybeReportDrained(now)
 }
 
@@ -157,6 +171,9 @@ func (s *service) Fenced(fenced bool) { s.tokens.Fence(fenced) }
 
 // Tick passes time on to the machine and the router.
 func (s *service) Tick(now time.Time) time.Time {
+	for _, in := range s.inputs.take() {
+		s.step(in)
+	}
 	passed, slow, slowAt := s.closed.take(now)
 	for _, in := range passed {
 		s.updateMoveLimit(in.Kind)
@@ -193,8 +210,9 @@ func (s *service) Removed(ctx context.Context) error {
 	s.tokens.LogDiscarded(s.tokens.Kinds()...)
 	err := s.tokens.Reset(ctx)
 	s.closed.discard()
+	s.inputs.take()
 	s.progress.abortMoves(time.Now())
-	s.machine, s.nextTick = nil, time.Time{}
+	s.machine, s.nextTick, s.confirmed = nil, time.Time{}, nil
 	s.leaving, s.hurryAt, s.idleSince, s.drained = false, time.Time{}, time.Time{}, false
 	return err
 }
@@ -295,14 +313,16 @@ func (s *service) maybeReportDrained(now time.Time) {
 	case !s.ensureMachine().Idle() || s.tokens.Running.Load() > 0: // detached entities run without a slot
 		s.idleSince = time.Time{}
 	case s.idleSince.IsZero():
+		s.confirmed = s.tokens.ConfirmLeave()
 		s.stillForwarding(now)
 		s.idleSince = now
 		s.node.Poke(serviceName)
 	case now.Sub(s.idleSince) < s.gracePeriod():
-	case s.stillForwarding(now) || s.tokens.RefuseHomeless():
+	case !s.confirmed() && now.Before(s.dueAt), s.stillForwarding(now) || s.tokens.RefuseHomeless():
 		s.idleSince = now
 	default:
 		s.drained = true
+		s.unconfirmed.Store(!s.confirmed())
 	}
 	if s.drained {
 		s.hurryAt = time.Time{}

@@ -197,7 +197,7 @@ func testEncodingDuringMove(t *testing.T, from, method string) {
 		codec.gate, received = make(chan struct{}), make(chan bulky, 3)
 		oldHome := k.Add()
 		id := idsAt(k, oldHome, "log", 1)[0]
-		time.Sleep(6 * time.Second) // the join needs no more markers
+		time.Sleep(time.Second)
 		sender := map[string]int{"new home": 1, "third node": 2}[from]
 		k.Slow(sender, oldHome, 20*time.Millisecond)
 		ref := sharding.Ref(k.Node(sender), kind, id)
@@ -220,11 +220,12 @@ func testEncodingDuringMove(t *testing.T, from, method string) {
 		for sharding.Home(k.Node(sender), "log", id) == k.Address(oldHome) {
 			time.Sleep(time.Millisecond)
 		}
-		ref.Tell(0)
-		<-received
+		ref.Tell(0) // another sender, which must not open the new route
+		time.Sleep(200 * time.Millisecond)
 		close(codec.gate)
 		wg.Wait()
-		if got := []bulky{<-received, <-received}; !slices.IsSorted(got) {
+		got := slices.DeleteFunc([]bulky{<-received, <-received, <-received}, func(m bulky) bool { return m == 0 })
+		if !slices.Equal(got, []bulky{1, 2}) {
 			k.T.Errorf("got %v, want [1 2]", got)
 		}
 	})

@@ -9,7 +9,7 @@ import (
 )
 
 // Action is something for the shell to do, in order: one of [Run], [Release],
-// [Detach], [Forward], [Drop], [Route], [Progress].
+// [Detach], [Forward], [Settle], [Drop], [Route], [Progress].
 type Action interface{ action() }
 
 // The actions.

@@ -110,6 +110,7 @@ func (m *Machine) install(now time.Time, a *incomingHandOff) {
 	states, _ := decodeStates(packed)
 	a.slots = m.acquire(a.kind, a.slots, a.epoch)
 	a.kind.unconfirmed.Union(a.slots)
+	a.kind.unsettled.Union(a.slots)
 	// The plan's view is read from the epoch, since a resent part carries its sender's current view.
 	if k := a.kind; a.epoch > issueEpoch(m.view.Number) && (!m.hasPlan(k.table) || a.plan > k.table.planNumber) {
 		k.early.Union(a.slots)

@@ -90,7 +90,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Input is one of [View], [Packet], [Stopped], [Stalled], [Hurry], [Usage], [Pins], [Refused].
+// Input is one of [View], [Packet], [Stopped], [Stalled], [Settled], [Hurry], [Usage], [Pins], [Refused].
 type Input interface{ input() }
 
 // Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
@@ -122,6 +122,8 @@ func (m *Machine) step(now time.Time, in Input) error {
 		return m.handleStopped(now, in)
 	case Stalled:
 		return m.handleStalled(in)
+	case Settled:
+		return m.handleSettled(in)
 	case Hurry:
 		m.handleHurry()
 		return nil
@@ -311,6 +313,7 @@ func (m *Machine) dropAll() {
 		k.stopping.Clear()
 		k.stalled.Clear()
 		k.unconfirmed.Clear()
+		k.unsettled.Clear()
 		k.claimed.Clear()
 		k.inTransit = 0
 		if !all.Empty() {

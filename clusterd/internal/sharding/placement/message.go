@@ -19,6 +19,9 @@ const movesBits = 20
 // one view for its moves to run over into the view's bits.
 func issueEpoch(view uint64) Epoch { return Epoch(view << movesBits) }
 
+// IsIssued reports whether e is the epoch of a token that has not moved since it was issued.
+func (e Epoch) IsIssued() bool { return e&(1<<movesBits-1) == 0 }
+
 // next returns the epoch after e of a token that is handed off in a view. All first hand-offs in a view get
 // the same epoch, so that tables consist of few spans.
 func (e Epoch) next(view uint64) Epoch { return max(e, issueEpoch(view)) + 1 }

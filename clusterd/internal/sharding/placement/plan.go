@@ -92,6 +92,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	if !m.hasPlan(k.table) || m.view.Shutdown {
 		return
 	}
+	m.maybeSettle(k)
 	unanswered, unresponsive := m.unansweredSlots(k)
 	limit := k.moveLimit
 	if m.adaptive && !m.view.Hosted(k.name) { // no receiver sets the pace, and each batch costs CPU time
@@ -105,6 +106,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	}
 	s := k.held // a copy
 	s.Subtract(&k.unconfirmed)
+	s.Subtract(&k.unsettled)
 	s.Subtract(&k.early)
 	s.Subtract(&k.table.owned)
 	if k.table.keepPinned {

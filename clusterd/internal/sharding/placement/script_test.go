@@ -96,6 +96,9 @@ func (l *lab) drain(at string) {
 			if a, ok := a.(Release); ok && at != l.slow {
 				_ = m.Step(l.now, Stopped{Kind: a.Kind, Slots: a.Slots})
 			}
+			if a, ok := a.(Settle); ok {
+				_ = m.Step(l.now, Settled(a))
+			}
 		}
 		if len(r.Actions) == 0 {
 			return

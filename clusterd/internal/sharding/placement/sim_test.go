@@ -315,6 +315,14 @@ func (s *sim) do(n *simNode, a Action) {
 		for _, part := range []*slots.Set{half, rest} {
 			s.after(s.within(50*time.Millisecond), func() { s.stop(n, a.Kind, part) })
 		}
+	case Settle:
+		m := n.m
+		s.after(s.within(300*time.Millisecond), func() {
+			if !n.dead && n.m == m {
+				_ = m.Step(s.now, Settled(a))
+				s.drain(n)
+			}
+		})
 	case Forward:
 	case Drop:
 		for slot := range a.Slots.Slots() {

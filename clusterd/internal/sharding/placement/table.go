@@ -130,8 +130,8 @@ func runs(s *slots.Set, node *[slots.Count]uint16, epoch *[slots.Count]Epoch) it
 	}
 }
 
-// appendSpan appends r, or extends the last span if r continues it.
-func appendSpan(list []Span, r Span) []Span {
+// AppendSpan appends r, or extends the last span if r continues it.
+func AppendSpan(list []Span, r Span) []Span {
 	if n := len(list); n > 0 && list[n-1].Last+1 == r.First && list[n-1].Node == r.Node && list[n-1].Epoch == r.Epoch {
 		list[n-1].Last = r.Last
 		return list

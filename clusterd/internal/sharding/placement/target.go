@@ -87,7 +87,7 @@ func (v *View) spans(plan [][]slots.Node) (list []Span) {
 		if to.Address != string(where[0]) {
 			to = v.memberAt(string(where[0])).Node
 		}
-		list = appendSpan(list, Span{uint16(slot), uint16(slot), to, 0})
+		list = AppendSpan(list, Span{uint16(slot), uint16(slot), to, 0})
 	}
 	return list
 }

@@ -18,6 +18,9 @@ type tokens struct {
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
 	unconfirmed slots.Set
+	// unsettled is a part of held that waits for [Settled]. settling is set while a [Settle] is unanswered.
+	unsettled slots.Set
+	settling  bool
 	// early is the part of held that arrived under a plan that this node has not received yet. earlyPlan is
 	// the highest number of such a plan. These slots must stay, although the current plan would send them
 	// back.
@@ -97,7 +100,7 @@ func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
 func (m *Machine) routeToSelf(k *tokens, s *slots.Set) {
 	var spans []Span
 	for first, last := range runs(s, &k.table.holder, k.epoch) {
-		spans = appendSpan(spans, Span{first, last, m.cfg.Self, k.epoch[first]})
+		spans = AppendSpan(spans, Span{first, last, m.cfg.Self, k.epoch[first]})
 	}
 	m.mergeRoutes(k.table, spans)
 }

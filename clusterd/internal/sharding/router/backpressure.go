@@ -57,6 +57,7 @@ func (r *Router) tryForward(o owner, rt *route, t target, msg any) error {
 	err := q.TrySend(r.nextHop(o, rt, t, msg))
 	if err == nil {
 		r.Forwarded.Add(1)
+		rt.link.noteSent(t)
 	}
 	return err
 }
@@ -125,8 +126,8 @@ func (r *Router) tryRoute(k key, id string, t target, msg any) error {
 	switch rt, delivered := r.deliverOrLocate(k, id, t, msg); {
 	case delivered:
 		return nil
-	case rt != nil:
-		defer r.renewFlush(k, id, rt)
+	case rt != nil && rt.beginSend(k):
+		defer rt.endSend(k)
 		return r.tryForward(r.owner(k), rt, t, msg)
 	}
 	return r.tryEnqueue(k, id, r.newBuffered(k, t, msg))

@@ -1,7 +1,6 @@
 package router
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
@@ -154,7 +152,7 @@ func (e *entity) handleDetachedStopped(unhandled []any) {
 			e.sendToSuccessor(msg)
 		}
 	}
-	barrier.Wait(context.Background(), e.tokens.sys) // the successor must not overtake what the entity has sent
+	e.tokens.AwaitSent() // the successor must not overtake what the entity has sent
 	e.sendLateState(&shardpb.LateState{Stopped: true})
 }
 

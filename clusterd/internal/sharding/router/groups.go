@@ -16,7 +16,6 @@ import (
 type Groups struct {
 	*Router
 	cfg     GroupsConfig
-	used    atomic.Bool // route.used, shared by all routes
 	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
 
@@ -86,7 +85,8 @@ func (g *Groups) shardKey(shard int) key {
 // means unknown. home is non-nil if the primary is this node.
 func (g *Groups) SetPrimary(shard int, to member.Node, epoch uint64, home Home) {
 	k := g.shardKey(shard)
-	g.table.forKind(k.kind)[k.slot].Store(newRoute(to, epoch, time.Time{}, &g.used))
+	table := g.table.forKind(k.kind)
+	table.routes[k.slot].Store(table.newRoute(to, epoch, nil))
 	s := g.lockSlot(k)
 	s.state, s.home = away, home
 	if home != nil {

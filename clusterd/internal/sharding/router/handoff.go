@@ -28,6 +28,8 @@ func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 		t.handleDetach(a)
 	case placement.Forward:
 		t.handleForward(a)
+	case placement.Settle:
+		t.handleSettle(a)
 	case placement.Drop:
 		t.kinds[a.Kind].countDropped(a.States)
 		t.dropSlots(a.Kind, a.Slots)
@@ -37,21 +39,10 @@ func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 
 // handleRoute records new routes, and retries the buffered messages of those slots.
 func (t *Tokens) handleRoute(a placement.Route) {
-	t.table.set(a.Kind, a.Slots, a.To, uint64(a.Epoch), time.Now())
-	if t.Waiting.Load() == 0 {
-		return
+	t.setRoute(a)
+	if t.Waiting.Load() > 0 {
+		t.forwardInBackground(&t.background, t.pendingSlots(a.Kind, a.Slots)...)
 	}
-	var waiting []*slot
-	for number := range a.Slots.Slots() {
-		k := key{a.Kind, number}
-		sh := t.shard(k)
-		sh.RLock()
-		if s := sh.slots[k]; s != nil && len(s.pending) > 0 {
-			waiting = append(waiting, s)
-		}
-		sh.RUnlock()
-	}
-	t.forwardInBackground(&t.background, waiting...)
 }
 
 // A move with more entities or bytes of state than this runs in the background. Smaller moves run on the
@@ -85,8 +76,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 	}
 	host := t.kinds[a.Kind]
 	host.heldSlots.Add(int64(a.Slots.Len()))
-	t.SenderArrived()
-	t.recordFormerHome(a.Kind, a.Slots, a.From)
+	t.recordFormerHome(a)
 	var withState []*slot
 	for number := range a.Slots.Slots() {
 		k := key{a.Kind, number}
@@ -98,7 +88,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 			continue
 		}
 		s := t.slot(k)
-		s.state, s.mayNeedFlush, s.movedState = here, true, movedState[number]
+		s.state, s.mayBeClosed, s.movedState = here, true, movedState[number]
 		if s.movedState != nil {
 			withState = append(withState, s)
 		}
@@ -179,7 +169,7 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 		t.checkReleasesAt = placement.Earliest(t.checkReleasesAt, now.Add(closingCheckInterval))
 		t.cfg.Poke()
 	}
-	if at := host.lastStopAt.Load(); at != nil && now.Sub(*at) < flushWindow && !out.Slots.Empty() {
+	if host.hasStopped.Load() && !out.Slots.Empty() {
 		// The last messages of a passivated entity may still be in transit.
 		t.cfg.SlotsStopped(placement.Stopped{Kind: a.Kind, Slots: out.Slots, States: out.States})
 		out.Slots, out.States = new(slots.Set), nil

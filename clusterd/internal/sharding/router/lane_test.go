@@ -13,6 +13,7 @@ import (
 
 func TestTransportKnowsIDs(t *testing.T) {
 	lanetest.Check(t, flushedID, lanetest.Calls)
+	lanetest.Check(t, openID, lanetest.Services)
 }
 
 // TestBarrierSkipsForwardedMessages checks that package remote recognizes the hop count in an entity's ID,

@@ -66,7 +66,7 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	}
 	t.requeue(q, t.rebuffer(q).append(backlog, unhandled))
 	if s.state != closing {
-		s.host.lastStopAt.Store(new(time.Now()))
+		s.host.hasStopped.Store(true)
 	}
 	straggler := e.has(moving) && s.isReopened()
 	// A Terminated overtakes buffered messages, and may do so at every start.
@@ -146,6 +146,7 @@ func (t *Tokens) Halt() {
 // Stop ends all entities; ctx bounds the wait for them.
 func (t *Tokens) Stop(ctx context.Context) error {
 	t.Halt()
+	t.waits.Load().cancel()
 	t.background.Wait()
 	return t.awaitEntitiesStopped(ctx)
 }
@@ -157,6 +158,8 @@ func (t *Tokens) Reset(ctx context.Context) error {
 	t.drained.Store(false)
 	t.resetting.Store(true)
 	defer t.resetting.Store(false)
+	t.waits.Load().cancel()
+	defer t.waits.Store(newWaits())
 	for name := range t.kinds { // order: kinds do not matter to each other
 		t.dropSlots(name, slots.All())
 	}

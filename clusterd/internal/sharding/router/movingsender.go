@@ -4,78 +4,77 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 
-// A sender that changes nodes first waits at a barrier until its messages have reached the next node. That
-// is not enough for a receiver that moves too, because its messages may wait in a router. Two rules cover it:
-//
-//   - The barrier waits for the messages that the sender's old node buffers for other nodes. It cannot wait
-//     for those to slots that it hands off, since these may be at the barrier themselves.
-//   - The sender's new node sends flush markers as if it had used all old routes. A marker follows the
-//     messages that the receiver's old home still holds.
+// A sender that changes nodes first waits at a barrier. The router extends that until the sender's messages for
+// entities are on the nodes that hold their slots, even if they wait here or take a stale route. They cannot be
+// overtaken from there, because no route to a slot's next home opens before that has them.
 
-// bufferPoll is how often a barrier checks the queues that it waits for, at first.
-const bufferPoll = 50 * time.Microsecond
-
-// SenderArrived records that a sender continues on this node after it has used another one.
-func (r *Router) SenderArrived() { r.senderArrivedAt.Store(new(time.Now())) }
-
-// recordFormerHome makes the sender of a hand-off the old route of those slots that have no other to flush.
-// A hand-off may arrive before the plan from which a new member learns its first routes. And after two quick
-// moves, the table remembers the home before the last, through which a marker would miss the last one's mailboxes.
-func (t *Tokens) recordFormerHome(kind string, s *slots.Set, from member.Node) {
-	if from.Address == "" {
-		return
-	}
-	routes, view, fresh := t.table.forKind(kind), t.View(), map[*route]*route{}
-	for slot := range s.Slots() {
-		rt := routes[slot].Load()
-		if rt == nil || rt.prev != nil && rt.prev.used.Load() && rt.prev.to.Address != t.self && view.Find(rt.prev.to) != nil {
-			continue
-		}
-		if fresh[rt] == nil {
-			fresh[rt] = newRoute(rt.to, rt.epoch, rt.since, rt.used)
-			fresh[rt].prev = &route{to: from, epoch: rt.epoch, used: new(atomic.Bool)}
-		}
-		routes[slot].Store(fresh[rt])
-	}
+// AwaitSent waits until the messages that this node's entities have sent have arrived, or the barrier gives up.
+// Any goroutine may call it.
+func (t *Tokens) AwaitSent() {
+	w := t.waits.Load()
+	t.noteTimeout(w, barrier.Wait(w.forOrder, t.sys))
 }
 
-// mayHaveUsed reports whether a sender on this node may have used the route before rt.
-func (r *Router) mayHaveUsed(rt *route) bool {
-	at := r.senderArrivedAt.Load()
-	return rt.prev.used.Load() || at != nil && rt.since.Sub(*at) < flushWindow
-}
-
-// keepsArrivalOrder reports whether a local message may join those from other nodes, so that its sender
-// cannot overtake it from there. It may not if it has to wait for a marker. Callers hold the lock.
-func (r *Router) keepsArrivalOrder(q *queue, rt *route) bool {
-	if q.slot.host == nil || q.slot.state == away || len(q.local) > 0 || r.awaitsFlush(q) {
-		return false
-	}
-	return rt == nil || !r.mustFlush(rt) || q.flush != nil && q.flush.route == rt
-}
-
-// awaitBuffered is the router's part of a barrier.
+// awaitBuffered is the first part of a barrier. It does not wait for messages to slots that this node hands off,
+// since those may be at the barrier themselves.
 func (t *Tokens) awaitBuffered(ctx context.Context) {
+	t.awaitQueues(ctx, t.pendingQueues(), func(q *queue, start time.Time) bool {
+		return q.forwardsSince(start) || len(q.local) > 0 && !q.local[0].arrivedAt.After(start) && t.awaitsRoute(q)
+	})
+}
+
+// awaitLinks is the second part. The selected members confirm that they have this node's messages, and have
+// passed on those for slots that have moved.
+func (t *Tokens) awaitLinks(ctx context.Context, selects func(*link) bool) error {
+	shared := t.waits.Load().ctx
+	return awaitAll(ctx, t.links.start(func(l *link) <-chan struct{} {
+		if !selects(l) {
+			return nil
+		}
+		return l.own.start(func() {
+			if barrier.Flush(shared, t.sys, l.to.Address) == nil {
+				t.ask(shared, l.to, forwardedID, placement.Correction{})
+			}
+		})
+	}))
+}
+
+// awaitForwarded waits until the messages that have come for slots that are away have reached their homes.
+func (t *Tokens) awaitForwarded(ctx context.Context) {
+	t.awaitQueues(ctx, t.pendingQueues(), func(q *queue, start time.Time) bool {
+		return !t.awaitsRoute(q) && q.forwardsSince(start)
+	})
+	_ = awaitAll(ctx, t.links.start(func(l *link) <-chan struct{} {
+		return l.forwarded.start(func() { _ = barrier.Flush(ctx, t.sys, l.to.Address) })
+	}))
+}
+
+// awaitQueues waits until holds is false for each queue. It calls that with the lock, and with the time at which the
+// wait began. It gives up on a queue whose messages have no home, or one that makes no progress.
+func (t *Tokens) awaitQueues(ctx context.Context, list []*queue, holds func(q *queue, start time.Time) bool) {
 	start := time.Now()
-	for list := t.pendingQueues(); ; {
-		list = slices.DeleteFunc(list, func(q *queue) bool { return !t.holdsUpBarrier(q, start) })
-		if len(list) == 0 {
-			return
-		}
-		select {
-		case <-time.After(bufferPoll + time.Since(start)/16):
-		case <-ctx.Done():
-			return
-		}
+	pollEach(ctx, list, func(q *queue) bool {
+		q.lock()
+		rt, known := t.table.home(q.slot.key)
+		waits := known && (rt.isClosed() || rt.to.Address != t.self) && holds(q, start)
+		q.unlock()
+		return !waits || t.lacksRoom(rt, false) && barrier.Flush(ctx, t.sys, rt.to.Address) != nil
+	})
+}
+
+// forwardsSince reports whether a queue may still have to send a message to another node that it had at start.
+// Callers hold the lock.
+func (q *queue) forwardsSince(start time.Time) bool {
+	isOld := func(list []bufferedMessage) bool {
+		return len(list) > 0 && (list[0].requeued || !list[0].arrivedAt.After(start))
 	}
+	return q.slot.state == away && (q.draining || q.parked.len() > 0 || isOld(q.inbound) || isOld(q.local))
 }
 
 // pendingQueues returns the pending queues of all kinds with tokens.
@@ -96,18 +95,12 @@ func (t *Tokens) pendingQueues() (list []*queue) {
 	return list
 }
 
-// holdsUpBarrier reports whether a queue has local messages from before start that a later message from
-// another node could overtake. It ignores those that are stuck, which would delay every barrier.
-func (t *Tokens) holdsUpBarrier(q *queue, start time.Time) bool {
-	q.lock()
-	defer q.unlock()
-	isDue := func(h bufferedMessage) bool {
-		return h.to.hops == 0 && !h.arrivedAt.After(start) && start.Sub(h.arrivedAt) < barrier.Timeout
+// pendingQueuesOf returns the pending queues of some slots.
+func pendingQueuesOf(of []*slot) (list []*queue) {
+	for _, s := range of {
+		s.shard.RLock()
+		list = slices.AppendSeq(list, maps.Keys(s.pending))
+		s.shard.RUnlock()
 	}
-	localDue := len(q.local) > 0 && isDue(q.local[0])
-	if q.slot.state != away {
-		return localDue && t.awaitsFlush(q)
-	}
-	_, known := t.table.home(q.slot.key)
-	return known && (q.draining || localDue || slices.ContainsFunc(q.inbound, isDue))
+	return list
 }

@@ -23,7 +23,7 @@ const (
 	// way, and their retries must not starve behind a steady overload.
 	ackQueueFactor = 2
 	// forwardedQueueFactor is for messages that come by way of a former home. That may have accepted
-	// a full queue, while new messages have filled the one here.
+	// a full queue, while new messages have filled the one here. A moved mailbox has no limit.
 	forwardedQueueFactor = 2 * ackQueueFactor
 )
 
@@ -33,7 +33,7 @@ type countMark struct{}
 
 // exceedsMaxQueue reports whether msg must be refused when n messages wait before it.
 func (k *kind) exceedsMaxQueue(n int, to target, msg any) bool {
-	if k.MaxQueue == 0 || n < k.MaxQueue {
+	if k.MaxQueue == 0 || n < k.MaxQueue || to.isMoved() {
 		return false
 	}
 	if to.hops > 1 {

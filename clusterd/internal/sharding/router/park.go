@@ -50,23 +50,19 @@ func (r *Router) lacksParkingRoom(q *queue) bool {
 }
 
 // park parks the deliverable messages of a queue, and handles the router's own among them. Callers
-// hold the lock, which it may release meanwhile.
+// hold the lock.
 func (r *Router) park(q *queue) {
 	if q.parked == nil {
 		q.parked = new(parkedMessages)
 	}
-	var marks []any
 	for _, h := range r.takeDeliverable(q) {
 		if part := lateStateOf(h.msg); part != nil {
 			q.addLateState(part)
-		} else if isFlush(h.msg) {
-			marks = append(marks, h.msg)
 		} else {
 			q.parked.list = append(q.parked.list, h)
 			r.Parked.Add(1)
 		}
 	}
-	r.ackFlushes(q, marks...)
 }
 
 // unpark puts the parked messages back at the head of the buffer, and restarts their timeouts. Callers hold

@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	maxBufferedPerSlot = 16 << 10  // messages that wait in one slot
-	maxBufferedPerNode = 256 << 10 // messages that wait on this node
+	maxBufferedPerSlot = 16 << 10                   // messages that wait in one slot
+	maxBufferedPerNode = 256 << 10                  // messages that wait on this node
+	maxBufferedInMoves = maxBufferedPerNode / 4 * 3 // up to this total, a moving slot has no limit of its own
 	sweepInterval      = 250 * time.Millisecond
 )
 
@@ -24,10 +25,9 @@ type queue struct {
 	slot        *slot
 	entity      *entity           // nil when idle
 	restored    *shardpb.Entity   // the state to start with
-	inbound     []bufferedMessage // those that need no marker, such as all from other nodes; oldest first
-	local       []bufferedMessage // from local senders; they may have to wait for a marker
+	inbound     []bufferedMessage // those that need no open route, such as all from other nodes; oldest first
+	local       []bufferedMessage // from local senders; they may have to wait for their route to open
 	parked      *parkedMessages   // nil unless the queue has to wait for a slow stop
-	flush       *flush            // for the current route; nil = none was needed
 	retry       *startRetry       // nil if the last start succeeded
 	alwaysRuns  *alwaysRunning    // nil if the entity runs on demand
 	gate        shedding.Gate     // owned by the entity's goroutine
@@ -55,7 +55,7 @@ type bufferedMessage struct {
 }
 
 // isControl reports whether msg is the router's own, although it is addressed to an entity.
-func isControl(msg any) bool { return isFlush(msg) || lateStateOf(msg) != nil }
+func isControl(msg any) bool { return lateStateOf(msg) != nil }
 
 // newBuffered copies msg if it is an envelope: the sender may reuse that once Send has returned.
 func (r *Router) newBuffered(k key, t target, msg any) bufferedMessage {
@@ -79,19 +79,22 @@ func (q *queue) stop() {
 // isSteady reports whether only a message or its entity can change a queue. That holds for nearly
 // all queues, and sweeps and route changes skip them. Callers hold the lock.
 func (q *queue) isSteady() bool {
-	return q.state != idle && q.state != paused && len(q.inbound)+len(q.local) == 0 && q.flush == nil && q.parked == nil
+	return q.state != idle && q.state != paused && len(q.inbound)+len(q.local) == 0 && q.parked == nil
 }
 
 // updateQueue deletes an unused queue and slot, and records whether the queue is pending. Callers
 // hold the lock.
 func (r *Router) updateQueue(q *queue) {
 	empty := q.entity == nil && len(q.inbound)+len(q.local) == 0 && q.restored == nil &&
-		q.alwaysRuns == nil && !q.draining && q.flush == nil && q.parked == nil
+		q.alwaysRuns == nil && !q.draining && q.parked == nil
 	if empty {
 		delete(q.slot.queues, q.id)
 	}
 	if s := q.slot; s.requeued > s.buffered {
 		r.addRequeued(s, s.buffered-s.requeued)
+	}
+	if q.slot.buffered == 0 {
+		q.slot.movingAt = time.Time{}
 	}
 	r.setPending(q, !empty && !q.isSteady())
 	q.slot.deleteIfUnused()
@@ -132,15 +135,15 @@ func (r *Router) addRequeued(s *slot, n int32) {
 	r.requeued.Add(int64(n))
 }
 
-// hasDeliverable reports whether the queue has a message that does not wait for a marker. Callers hold the
+// hasDeliverable reports whether the queue has a message that does not wait for its route. Callers hold the
 // lock.
 func (r *Router) hasDeliverable(q *queue) bool {
-	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsFlush(q)
+	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsRoute(q)
 }
 
-// takeDeliverable removes and returns the messages that wait for no marker. Callers hold the lock.
+// takeDeliverable removes and returns the messages that do not wait for their route. Callers hold the lock.
 func (r *Router) takeDeliverable(q *queue) []bufferedMessage {
-	if r.awaitsFlush(q) {
+	if r.awaitsRoute(q) {
 		list := q.inbound
 		q.inbound = nil
 		r.addBuffered(q.slot, -len(list))
@@ -170,18 +173,40 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 	if h.requeued {
 		r.addRequeued(q.slot, 1)
 	}
+	r.noteMoving(q, h.arrivedAt)
 	reason := r.checkBuffer(o, q, h)
 	if reason == nil {
 		h.to.admitted = h.to.admitted || q.isBounded()
 		r.addBuffered(q.slot, 1)
 		list := &q.inbound
-		if h.to.hops == 0 && !r.keepsArrivalOrder(q, r.table.lookup(k)) {
+		if h.to.hops == 0 && (len(q.local) > 0 || !r.keepsArrivalOrder(q)) {
 			list = &q.local
 		}
 		*list = append(*list, h)
 	}
 	r.drain(q)
 	return reason
+}
+
+// keepsArrivalOrder reports whether local messages may join those from other nodes, so that their sender
+// cannot overtake them from there. Callers hold the lock.
+func (r *Router) keepsArrivalOrder(q *queue) bool {
+	return q.slot.host != nil && q.slot.state != away && !r.awaitsRoute(q)
+}
+
+// noteMoving records if a queue's slot is in a move. Its messages then neither expire nor count against the
+// slot's limit: the entity would have taken them, and the move ends at the latest when a member is removed.
+// Callers hold the lock.
+func (r *Router) noteMoving(q *queue, now time.Time) {
+	if s := q.slot; s.state == closing || s.state == inTransit || s.movedState != nil || r.awaitsRoute(q) {
+		s.movingAt = now
+	}
+}
+
+// isBufferFull reports whether a slot or the node buffers too many messages. Callers hold the lock.
+func (r *Router) isBufferFull(s *slot) bool {
+	total := r.Waiting.Load() - r.requeued.Load()
+	return total >= maxBufferedPerNode || s.buffered-s.requeued >= maxBufferedPerSlot && (s.movingAt.IsZero() || total >= maxBufferedInMoves)
 }
 
 // checkBuffer returns an error if a message may not be buffered in a queue. Callers hold the lock.
@@ -198,7 +223,7 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 		return ErrStopped // the next incarnation would forward it after the sender's later messages
 	case s.kind != groupPrefix && h.to.hops > 0 && r.tokens.drained.Load() && !r.hasOtherHome(s):
 		return ErrNobody
-	case s.buffered-s.requeued >= maxBufferedPerSlot || r.Waiting.Load()-r.requeued.Load() >= maxBufferedPerNode:
+	case r.isBufferFull(s):
 		return ErrFull
 	case isControl(h.msg):
 	case s.kind == groupPrefix && !r.groups.attempts.admit(h.msg):
@@ -233,8 +258,12 @@ func (r *Router) step(q *queue) bool {
 	s := q.slot
 	rt, known := r.table.home(s.key)
 	elsewhere := known && rt.to.Address != r.self && s.state == away && q.entity == nil
+	if len(q.local) > 0 && rt.isClosed() {
+		r.tokens.startOpening(s.kind, rt)
+	}
 	switch {
-	case len(q.local) > 0 && (elsewhere || known && (s.state == here || q.parked != nil)) && r.sendFlush(q, rt):
+	case len(q.local) > 0 && r.keepsArrivalOrder(q):
+		q.inbound, q.local = append(q.inbound, q.local...), nil
 		return true
 	case q.parked != nil && !q.awaitsStop():
 		r.unpark(q)
@@ -269,6 +298,10 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 	if len(q.inbound) == 0 {
 		from = &q.local
 	}
+	if from == &q.local && rt.isClosed() || !rt.beginSend(q.slot.key) {
+		return true // the route has changed since the caller looked
+	}
+	defer rt.endSend(q.slot.key)
 	list, taken := *from, len(*from) // they count as buffered until they are sent
 	*from = nil
 	limit, _ := o.bufferTimeout(q.slot.kind)
@@ -309,10 +342,10 @@ func (r *Router) forwardBuffered(q *queue, rt *route) bool {
 // mailbox may need any time to cross its link, and is finite. So its messages, and those behind them, expire only
 // once this node has stopped making progress with mailboxes. Callers hold the lock.
 func (r *Router) waitingSince(s *slot) time.Time {
-	if at := r.requeuedSentAt.Load(); at != nil && s.host != nil && s.requeued > 0 && s.state == away {
+	if at := r.requeuedSentAt.Load(); at != nil && s.host != nil && s.requeued > 0 && s.state == away && at.After(s.movingAt) {
 		return *at
 	}
-	return time.Time{}
+	return s.movingAt
 }
 
 // refuseAll refuses buffered messages.
@@ -382,7 +415,7 @@ func (r *Router) Sweep(now time.Time) time.Time {
 
 // sweep is Sweep for one queue. It is called with the lock and releases it.
 func (r *Router) sweep(q *queue, now time.Time) {
-	r.expireFlush(q, now)
+	r.noteMoving(q, now)
 	r.parkIfSlow(q, now)
 	limit, reason := r.owner(q.slot.key).bufferTimeout(q.slot.kind)
 	limit = r.extendForLoading(q, now, limit)
@@ -400,6 +433,6 @@ func (r *Router) sweep(q *queue, now time.Time) {
 	r.Expired.Add(uint64(len(late)))
 	late = append(late, q.takeLateAttempts(now)...)
 	r.addBuffered(q.slot, -len(late))
-	r.drain(q) // the lease may be back unannounced, or a marker has taken too long
+	r.drain(q) // the lease may be back unannounced
 	r.refuseAll(q.slot, late, reason)
 }

@@ -27,7 +27,6 @@ type Router struct {
 	groups      *Groups // nil if not installed; fixed before traffic
 	poke        func()  // requests a Sweep when a queue becomes pending
 	corrections corrections
-	flushes     flushes
 	shards      [lockShards]lockShard
 
 	pending    atomic.Int64 // the number of pending queues in all slots
@@ -40,8 +39,6 @@ type Router struct {
 	backloggedAt   atomic.Pointer[time.Time] // see [Router.Backlogged]
 	requeuedSentAt atomic.Pointer[time.Time] // see [Router.waitingSince]
 
-	senderArrivedAt atomic.Pointer[time.Time] // see [Router.SenderArrived]
-
 	// Meter measures the handlers of all kinds on this node.
 	Meter *meter.Meter
 
@@ -51,9 +48,9 @@ type Router struct {
 
 // Counters are a router's gauges and totals.
 type Counters struct {
-	Waiting, Running                                          atomic.Int64 // buffered messages and running entities
-	Parked                                                    atomic.Int64 // messages, in addition to Waiting
-	Forwarded, Corrected, Expired, Moved, Passivated, Markers atomic.Uint64
+	Waiting, Running                                 atomic.Int64 // buffered messages and running entities
+	Parked                                           atomic.Int64 // messages, in addition to Waiting
+	Forwarded, Corrected, Expired, Moved, Passivated atomic.Uint64
 }
 
 // processID is the id of a system's router.
@@ -75,7 +72,6 @@ func getOrCreate(sys *actor.System, poke func()) *Router {
 	r := &Router{sys: sys, memory: sys.Memory(), self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
 	r.Meter = meter.New(r.self)
 	r.bindNode()
-	r.flushes.inflight = map[uint64]*queue{}
 	r.table.kinds.Store(&map[string]*kindTable{})
 	for i := range r.shards {
 		r.shards[i].slots = map[key]*slot{}
@@ -169,7 +165,7 @@ func (r *Router) slot(k key) *slot {
 	if s == nil {
 		s = &slot{key: k, shard: sh, host: r.host(k.kind)}
 		if s.host != nil && s.host.unused[k.slot] != away {
-			s.state, s.mayNeedFlush = s.host.unused[k.slot], true
+			s.state, s.mayBeClosed = s.host.unused[k.slot], true
 			s.host.unused[k.slot] = away
 		}
 		sh.slots[k] = s
@@ -205,10 +201,10 @@ func (r *Router) route(t target, msg any) {
 	k, id := r.queueKey(t)
 	switch rt, delivered := r.deliverOrLocate(k, id, t, msg); {
 	case delivered:
-	case rt != nil && t.hops == 0:
+	case rt != nil && t.hops == 0 && rt.beginSend(k):
+		defer rt.endSend(k)
 		r.forward(r.owner(k), rt, t, msg)
-		r.renewFlush(k, id, rt)
-	case rt == nil || !r.forwardIfRoom(r.owner(k), rt, t, msg):
+	case rt == nil || t.hops == 0 || !r.forwardIfRoom(r.owner(k), rt, t, msg):
 		r.enqueue(k, id, r.newBuffered(k, t, msg))
 	}
 }
@@ -230,19 +226,19 @@ func (r *Router) deliverOrLocate(k key, id string, t target, msg any) (_ *route,
 	sh.RUnlock()
 	r.checkEpoch(t, k, msg)
 	rt, known := r.table.home(k)
-	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !r.mustFlush(rt)) {
+	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !rt.isClosed()) {
 		return rt, false
 	}
 	return nil, false
 }
 
 // checkEpoch schedules a correction if the sender used an older epoch than this node knows,
-// wherever the slot is now. A marker takes the old route on purpose.
+// wherever the slot is now.
 func (r *Router) checkEpoch(t target, k key, msg any) {
 	if t.hops == 0 || t.origin == 0 {
 		return
 	}
-	if rt := r.table.lookup(k); rt != nil && t.epoch < rt.epoch && !isFlush(msg) {
+	if rt := r.table.lookup(k); rt != nil && t.epoch < rt.epoch {
 		r.Corrected.Add(1)
 		if r.corrections.add(t.origin, k) {
 			r.tokens.cfg.Poke()
@@ -254,6 +250,7 @@ func (r *Router) checkEpoch(t target, k key, msg any) {
 func (r *Router) forward(o owner, rt *route, t target, msg any) {
 	r.Forwarded.Add(1)
 	r.sys.Proto().Root.Send(r.nextHop(o, rt, t, msg))
+	rt.link.noteSent(t)
 }
 
 // nextHop records that a message uses a route, and returns the PID and the message to send.

@@ -5,9 +5,11 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // key names a slot of a kind. The slots of a durable shard share the key of its first slot.
@@ -43,7 +45,8 @@ type slot struct {
 	movedState   *placement.SlotState // states that arrived with the slot; no entity starts until they are unpacked
 	home         Home                 // runs a local durable shard; nil for tokens
 	release      *release             // nil unless it is to move once its entities have stopped
-	mayNeedFlush bool                 // this node's messages may still arrive through the old home
+	movingAt     time.Time            // when it was last found in a move; zero once it buffers nothing
+	mayBeClosed  bool                 // its route, which leads here, may be closed
 }
 
 // lockShard guards some of the slots, of all kinds. No user code runs under its lock, and nothing is sent
@@ -102,6 +105,31 @@ func (r *Router) filterSlotsByKind(want func(*slot) bool) map[string][]*slot {
 		by[s.kind] = append(by[s.kind], s)
 	}
 	return by
+}
+
+// pendingSlots returns the slots in a set that have pending queues.
+func (r *Router) pendingSlots(kind string, set *slots.Set) (list []*slot) {
+	for number := range set.Slots() {
+		k := key{kind, number}
+		sh := r.shard(k)
+		sh.RLock()
+		if s := sh.slots[k]; s != nil && len(s.pending) > 0 {
+			list = append(list, s)
+		}
+		sh.RUnlock()
+	}
+	return list
+}
+
+// stateOf returns the state of a slot.
+func (r *Router) stateOf(k key) slotState {
+	sh := r.shard(k)
+	sh.RLock()
+	defer sh.RUnlock()
+	if s := sh.slots[k]; s != nil {
+		return s.state
+	}
+	return r.unusedState(k)
 }
 
 // queue returns an entity's queue, made if needed. Callers hold the lock.

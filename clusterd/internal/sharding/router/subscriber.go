@@ -8,7 +8,7 @@ import (
 
 // An entity renews its subscriptions in Started. Publications go straight into its mailbox, and would overtake
 // those that its former instance has left unhandled, which are still being forwarded. So for an entity that
-// subscribes after a move, direct messages wait for a flush marker like those of any other local sender.
+// subscribes after a move, direct messages wait for the route to open like those of any other local sender.
 
 // ContinuesSubscription reports whether a subscriber is an entity that has just moved to this node, and that
 // is in its Started, or an adapter to one. If so, the messages to that actor stay behind its former mailbox.
@@ -33,8 +33,7 @@ type adapter interface{ AdapterTarget() *pa.PID }
 
 // mayHaveMoved reports whether the entity's slot has come from another node a moment ago.
 func (e *entity) mayHaveMoved() bool {
-	rt := e.tokens.table.lookup(e.queue.slot.key)
-	return rt != nil && e.tokens.mustFlush(rt)
+	return e.state != nil || e.tokens.awaitsRoute(e.queue)
 }
 
 // PostUserMessage takes a message to the actor itself. The router posts its messages to e.Box.
@@ -44,7 +43,7 @@ func (e *entity) PostUserMessage(msg any) {
 	}
 }
 
-// holdDirect buffers a message behind a flush marker, or returns false if it need not wait.
+// holdDirect buffers a message until the route opens, or returns false if it need not wait.
 func (e *entity) holdDirect(msg any) bool {
 	t, q := e.tokens, e.queue
 	q.lock()
@@ -52,7 +51,7 @@ func (e *entity) holdDirect(msg any) bool {
 		q.unlock()
 		return false
 	}
-	if len(q.inbound) == 0 && t.keepsArrivalOrder(q, t.table.lookup(q.slot.key)) {
+	if len(q.inbound) == 0 && len(q.local) == 0 && t.keepsArrivalOrder(q) {
 		q.holdsDirect.Store(false)
 		q.unlock()
 		return false

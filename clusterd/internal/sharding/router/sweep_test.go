@@ -11,7 +11,6 @@ import (
 	"time"
 	"weak"
 
-	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -224,79 +223,6 @@ func TestStopDoesNotStartEntityWithoutLease(t *testing.T) {
 		}
 		if err := a.sys.Close(t.Context()); err != nil {
 			t.Error(err)
-		}
-	})
-}
-
-// TestOrderWhenASlotPassesThrough: a slot comes here and moves on while a message of this node is
-// still on its way by the first home. The next one does not overtake it.
-func TestOrderWhenASlotPassesThrough(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := newAlone(t, Options{}, 0)
-		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
-		a.SetView(&View{View: placement.View{Members: []placement.Member{{Node: first}, {Node: last}}}})
-		var sent []string
-		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
-			return ProcessFunc(func(_ string, msg any) {
-				if !isFlush(msg) {
-					sent = append(sent, to.Address)
-				}
-			}), true
-		})
-		slot := slots.SetOf(slots.Of("7"))
-		moveTo := func(to member.Node, epoch placement.Epoch) {
-			a.Apply(placement.Release{Kind: "counter", Slots: slot})
-			a.Apply(placement.Route{Kind: "counter", Slots: slot, To: to, Epoch: epoch})
-			a.Apply(placement.Forward{Kind: "counter", Slots: slot})
-		}
-		moveTo(first, 2)
-		a.tell(7)
-		a.Apply(placement.Route{Kind: "counter", Slots: slot, To: member.Node{Address: a.self, UID: 1}, Epoch: 3})
-		a.Apply(placement.Run{Kind: "counter", Slots: slot})
-		a.tell(7)
-		moveTo(last, 4)
-		synctest.Wait()
-		if got, want := fmt.Sprint(sent), "[first:1]"; got != want {
-			t.Fatalf("before a marker is back messages went to %s, want %s", got, want)
-		}
-		a.completeFlush(a.Markers.Load())
-		if got, want := fmt.Sprint(sent), "[first:1 last:1]"; got != want {
-			t.Errorf("messages went to %s, want %s", got, want)
-		}
-	})
-}
-
-// A marker may wait behind a long queue for longer than flushWindow.
-func TestSweepKeepsAnAwaitedMarker(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		a := newAlone(t, Options{}, 0)
-		first, last := member.Node{Address: "first:1", UID: 2}, member.Node{Address: "last:1", UID: 3}
-		host := placement.Member{Node: last, Status: member.Up, Kinds: []string{"counter"}}
-		a.SetView(&View{View: placement.View{Members: []placement.Member{{Node: first}, host}}})
-		var sent []string
-		a.sys.Proto().ProcessRegistry.RegisterAddressResolver(func(to *pa.PID) (pa.Process, bool) {
-			return ProcessFunc(func(_ string, msg any) {
-				if !isFlush(msg) {
-					sent = append(sent, to.Address)
-				}
-			}), true
-		})
-		a.Apply(placement.Drop{Kind: "counter", Slots: slots.All()})
-		for i, home := range []member.Node{first, last} {
-			a.Apply(placement.Route{Kind: "counter", Slots: slots.All(), To: home, Epoch: placement.Epoch(2 + i)})
-			a.tell(7)
-		}
-		movedAt := time.Now()
-		for _, step := range []struct {
-			after time.Duration
-			want  string
-		}{{flushWindow, "[first:1]"}, {flushTimeout, "[first:1 last:1]"}} {
-			time.Sleep(time.Until(movedAt.Add(step.after)))
-			a.Sweep(time.Now())
-			synctest.Wait()
-			if got := fmt.Sprint(sent); got != step.want {
-				t.Errorf("after %v, messages went to %s, want %s", step.after, got, step.want)
-			}
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -13,34 +12,70 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
-// route is the location of a slot, as far as this node knows. Slots that moved together share one. It is
-// immutable except for used, so comparing pointers detects a change.
+// route is the location of a slot, as far as this node knows. Slots that moved together share one. Its location
+// is immutable, so comparing pointers detects a change.
 type route struct {
-	to    member.Node // zero if unknown
-	epoch uint64
-	since time.Time
-	prev  *route       // the last used earlier route, or nil; its own prev is nil
-	used  *atomic.Bool // something was sent this way
-	node  *pa.PID      // the PID form of to, for [actor.System.SetAskTarget]
+	to     member.Node // zero if unknown
+	epoch  uint64
+	node   *pa.PID     // the PID form of to, for [actor.System.SetAskTarget]
+	table  *kindTable  // the table that has the route
+	link   *link       // nil for a durable shard
+	closed *closure    // nil if this node's own messages may take the route
+	used   atomic.Bool // something was sent this way
 }
 
-// newRoute is called for each change of a home.
-func newRoute(to member.Node, epoch uint64, since time.Time, used *atomic.Bool) *route {
-	return &route{to: to, epoch: epoch, since: since, used: used, node: actor.NodePID(to.Address, to.UID)}
+// closure is what a closed route waits for; see [Tokens.open].
+type closure struct {
+	opened   *route      // the same route, open
+	previous *route      // the last open route, or nil
+	from     member.Node // on the new home, the sender of the hand-off once that has arrived
+	opening  atomic.Bool
 }
 
-// table has the routes of all kinds. Any goroutine may read it; an owner's goroutine
-// writes.
+// newRoute returns an open route.
+func (k *kindTable) newRoute(to member.Node, epoch uint64, l *link) *route {
+	return &route{to: to, epoch: epoch, node: actor.NodePID(to.Address, to.UID), table: k, link: l}
+}
+
+// close returns a closed copy of an open route.
+func (rt *route) close(previous *route, from member.Node) *route {
+	c := &closure{opened: rt, previous: previous, from: from}
+	return &route{to: rt.to, epoch: rt.epoch, node: rt.node, table: rt.table, link: rt.link, closed: c}
+}
+
+// isClosed reports whether this node's own messages must wait. rt may be nil.
+func (rt *route) isClosed() bool { return rt != nil && rt.closed != nil }
+
+// beginSend counts a local sender that is about to use rt, so that the next route stays closed until its
+// message is in the send queue. It returns false if the route has changed. Otherwise endSend must follow.
+func (rt *route) beginSend(k key) bool {
+	if rt.table.senders[k.slot].Add(1); rt.table.routes[k.slot].Load() != rt {
+		rt.endSend(k)
+		return false
+	}
+	return true
+}
+
+func (rt *route) endSend(k key) { rt.table.senders[k.slot].Add(-1) }
+
+// table has the routes of all kinds. Any goroutine may read it and open a route; an owner's goroutine makes
+// all other changes.
 type table struct {
 	kinds atomic.Pointer[map[string]*kindTable] // replaced, never changed
 }
 
-type kindTable [slots.Count]atomic.Pointer[route]
+type kindTable struct {
+	routes  [slots.Count]atomic.Pointer[route]
+	senders [slots.Count]atomic.Int32 // see [route.beginSend]
+}
+
+// find returns the routes of a kind, or nil.
+func (t *table) find(kind string) *kindTable { return (*t.kinds.Load())[kind] }
 
 // lookup returns the route of a slot; nil if nothing was ever known of it.
 func (t *table) lookup(k key) *route {
-	if routes := (*t.kinds.Load())[k.kind]; routes != nil {
-		return routes[k.slot].Load()
+	if kind := t.find(k.kind); kind != nil {
+		return kind.routes[k.slot].Load()
 	}
 	return nil
 }
@@ -51,33 +86,21 @@ func (t *table) home(k key) (*route, bool) {
 	return rt, rt != nil && rt.to.Address != ""
 }
 
-// set notes a new route to slots. Those that had the same route share the new one.
-func (t *table) set(kind string, s *slots.Set, to member.Node, epoch uint64, now time.Time) {
-	routes := t.forKind(kind)
+// replace gives slots the route that next returns for their current one, which may be nil. Slots that had the
+// same route share the new one.
+func (k *kindTable) replace(s *slots.Set, next func(*route) *route) {
 	fresh := map[*route]*route{}
 	var old, rt *route
 	for slot := range s.Slots() {
-		if current := routes[slot].Load(); current != old { // neighbors mostly share a route
+		if current := k.routes[slot].Load(); current != old { // neighbors mostly share a route
 			old, rt = current, fresh[current]
 		}
 		if rt == nil {
-			rt = newRoute(to, epoch, now, new(atomic.Bool))
-			if last := lastUsedRoute(old, now); last != nil {
-				rt.prev = &route{to: last.to, epoch: last.epoch, since: last.since, used: last.used}
-			}
+			rt = next(old)
 			fresh[old] = rt
 		}
-		routes[slot].Store(rt)
+		k.routes[slot].Store(rt)
 	}
-}
-
-// lastUsedRoute returns the earlier route on which messages may still be in flight. If a slot moves
-// twice in quick succession, that may be the one before old.
-func lastUsedRoute(old *route, now time.Time) *route {
-	if old != nil && old.prev != nil && !old.used.Load() && now.Sub(old.since) < flushWindow {
-		return old.prev
-	}
-	return old
 }
 
 // forKind returns the routes of a kind, made if needed.

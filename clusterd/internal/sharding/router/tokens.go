@@ -1,6 +1,7 @@
 package router
 
 import (
+	"context"
 	"errors"
 	"log/slog"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
@@ -41,6 +43,9 @@ type Tokens struct {
 	resetting    atomic.Bool   // Reset waits for the entities
 	removedUID   atomic.Uint64 // the incarnation of this node that Reset last ended; 0 = none
 	arriving     sync.Map      // from actor id to *queue, for entities that may have moved here and are starting
+	links        links
+	waits        atomic.Pointer[waits]
+	unordered    atomic.Bool // see [Tokens.TimedOut]
 	watchdog     watchdog
 	failedStarts failedStarts
 	snapshotErr  atomic.Pointer[error] // see [Tokens.TakeSnapshotError]
@@ -56,6 +61,7 @@ type TokensConfig struct {
 	MayAct        func() bool             // the node has its lease
 	MayBeReplaced func() bool             // other nodes may be running its entities
 	Poke          func()                  // asks for a Tick soon
+	Step          func(placement.Input)   // passes an input to the machine soon; called on any goroutine
 	SlotsStopped  func(placement.Stopped) // reports that the entities of slots have stopped; called on any goroutine
 	SlotsRefused  func(placement.Refused) // reports pinned slots that stay; called by Apply
 }
@@ -63,7 +69,8 @@ type TokensConfig struct {
 // View is the part of the active view that Tokens need. It is immutable.
 type View struct {
 	placement.View
-	Cluster string // a fixed-length ID that sorts higher for later clusters and branches
+	Cluster string               // a fixed-length ID that sorts higher for later clusters and branches
+	Routers map[member.Node]bool // the members that answer requests about routes
 }
 
 // NewTokens registers the owner of kinds with tokens with the actor system. It runs before traffic.
@@ -80,10 +87,13 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	t.watchdog.watchlist.Store(new(watchlist))
 	t.lease.Store(newLease())
 	t.view.Store(&View{})
+	t.waits.Store(newWaits())
+	t.links.byNode = map[member.Node]*link{}
 	r.tokens = t
 	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
-	r.sys.HandlePrefix(flushedID, ProcessFunc(r.handleFlushed))
+	r.sys.HandlePrefix(requestPrefix, ProcessFunc(t.receiveRequest))
 	barrier.AddBuffer(r.sys, t.awaitBuffered)
+	barrier.SetRelay(r.sys, func(ctx context.Context) error { return t.awaitLinks(ctx, func(*link) bool { return true }) })
 	health.Register(r.sys, t.failedStarts.findings)
 	return t, nil
 }
@@ -95,7 +105,9 @@ func (t *Tokens) receive(id string, msg any) {
 		t.refuse(to, msg, ErrBadID)
 		return
 	}
-	t.route(to, msg)
+	if !t.answerFlush(msg) {
+		t.route(to, msg)
+	}
 }
 
 // isRemoved reports whether this node was removed and has no new incarnation yet.
@@ -129,7 +141,7 @@ type kind struct {
 	scanning       atomic.Bool         // a scan for idle entities runs
 	waiting        DurationRecorder    // the queueing times of sampled messages
 	handling       DurationRecorder
-	lastStopAt     atomic.Pointer[time.Time] // when an entity last stopped other than for a hand-off
+	hasStopped     atomic.Bool // an entity has stopped other than for a hand-off
 	heldSlots      atomic.Int64
 	entities       atomic.Int64
 	droppedAsks    atomic.Uint64
@@ -149,7 +161,10 @@ type kind struct {
 }
 
 // SetView stores the active view.
-func (t *Tokens) SetView(v *View) { t.view.Store(v) }
+func (t *Tokens) SetView(v *View) {
+	t.view.Store(v)
+	t.links.prune(v)
+}
 
 // KeepRoutes forgets the routes of all kinds but these, which are sorted.
 func (t *Tokens) KeepRoutes(kinds []string) { t.table.retainKinds(kinds) }
@@ -170,9 +185,6 @@ func (t *Tokens) bufferTimeout(kind string) (time.Duration, error) {
 }
 
 func (t *Tokens) refuse(to target, msg any, reason error) {
-	if isFlush(msg) {
-		return // its sender stops waiting after flushTimeout
-	}
 	if marker, ok := msg.(*shardpb.Arrived); ok {
 		t.bypassQueue(to, marker)
 		return
@@ -188,7 +200,7 @@ func (t *Tokens) refuse(to target, msg any, reason error) {
 }
 
 func (t *Tokens) tryDeliver(s *slot, q *queue, to target, msg any) bool {
-	if q == nil || q.state != running || len(q.inbound)+len(q.local) > 0 || s.mayNeedFlush && to.hops == 0 || isControl(msg) {
+	if q == nil || q.state != running || len(q.inbound)+len(q.local) > 0 || s.mayBeClosed && to.hops == 0 || isControl(msg) {
 		return false
 	}
 	if s.host.MaxQueue > 0 && !q.tryReserve(to, msg) {
@@ -204,9 +216,7 @@ func (t *Tokens) tryDeliver(s *slot, q *queue, to target, msg any) bool {
 }
 
 func (t *Tokens) stepLocal(q *queue) bool {
-	if rt := t.table.lookup(q.slot.key); rt == nil || !t.mustFlush(rt) {
-		q.slot.mayNeedFlush = false
-	}
+	q.slot.mayBeClosed = t.awaitsRoute(q)
 	switch ready := t.hasDeliverable(q); {
 	case q.slot.movedState != nil:
 		return false
@@ -214,11 +224,6 @@ func (t *Tokens) stepLocal(q *queue) bool {
 		return t.stepDetached(q)
 	case q.state == running && ready:
 		t.deliverBuffered(q)
-	case q.state == idle && len(q.inbound) > 0 && isFlush(q.inbound[0].msg):
-		mark := q.inbound[0].msg
-		q.inbound = q.inbound[1:]
-		t.addBuffered(q.slot, -1)
-		t.ackFlushes(q, mark)
 	case q.state == idle && q.inBackoff():
 		return t.refuseAsks(q)
 	case q.state == paused && t.mayAct():
@@ -232,18 +237,12 @@ func (t *Tokens) stepLocal(q *queue) bool {
 	return true
 }
 
-// deliverBuffered posts the buffered messages to the running entity and acknowledges the markers
-// among them. Callers hold the lock, which it releases while it acknowledges.
+// deliverBuffered posts the buffered messages to the running entity. Callers hold the lock.
 func (t *Tokens) deliverBuffered(q *queue) {
-	var marks []any
 	t.touch(q)
 	list := t.takeDeliverable(q)
 	q.slot.delivered.Add(uint32(len(list)))
 	for _, h := range list {
-		if isFlush(h.msg) {
-			marks = append(marks, h.msg)
-			continue
-		}
 		if lateStateOf(h.msg) != nil {
 			continue // too late: the entity has started without it
 		}
@@ -254,5 +253,4 @@ func (t *Tokens) deliverBuffered(q *queue) {
 		q.entity.Box.PostUserMessage(stampOf(h.arrivedAt))
 		q.entity.Box.PostUserMessage(h.msg)
 	}
-	t.ackFlushes(q, marks...)
 }

@@ -1,0 +1,200 @@
+package router
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// After a move, messages on the new route could overtake those that the old home still has to forward. So a new
+// route is closed at first: the node buffers its own messages for it. Each node opens its routes by itself, so
+// its backlog delays no other. See "Order" in placement/protocol.md.
+
+// setRoute records a new route. It is closed unless nothing can be under way by another node.
+func (t *Tokens) setRoute(a placement.Route) {
+	kind := t.table.forKind(a.Kind)
+	rt := kind.newRoute(a.To, uint64(a.Epoch), t.links.to(a.To))
+	kind.replace(a.Slots, func(old *route) *route {
+		switch {
+		case a.To.Address == "" || a.Epoch.IsIssued():
+			return rt
+		case old.isClosed():
+			return rt.close(old.closed.previous, member.Node{})
+		case old != nil && (old.to.Address == t.self || old.to == a.To):
+			return rt
+		}
+		return rt.close(old, member.Node{})
+	})
+}
+
+// recordFormerHome lets the closed routes to this node open, since their tokens are here.
+func (t *Tokens) recordFormerHome(a placement.Run) {
+	t.table.forKind(a.Kind).replace(a.Slots, func(rt *route) *route {
+		switch {
+		case rt == nil || !rt.isClosed() && a.From.Address == "":
+			return rt
+		case !rt.isClosed():
+			return rt.close(nil, a.From)
+		case a.From.Address == "":
+			return rt.closed.opened
+		}
+		return rt.closed.opened.close(rt.closed.previous, a.From)
+	})
+}
+
+// awaitsToken reports whether rt leads to this node, whose hand-off has not arrived yet.
+func (r *Router) awaitsToken(rt *route) bool {
+	return rt.isClosed() && rt.to.Address == r.self && rt.closed.from.Address == ""
+}
+
+// awaitsRoute reports whether the local messages of a queue wait for their route to open.
+func (r *Router) awaitsRoute(q *queue) bool { return r.table.lookup(q.slot.key).isClosed() }
+
+// startOpening opens a closed route in the background, unless that has begun or is not possible yet.
+func (t *Tokens) startOpening(kind string, rt *route) {
+	if t.awaitsToken(rt) || rt.closed.opening.Swap(true) {
+		return
+	}
+	ctx := t.waits.Load().ctx
+	go func() {
+		set, closed := new(slots.Set), map[uint16]*route{}
+		for slot := range uint16(slots.Count) {
+			if rt.table.routes[slot].Load() == rt {
+				set.Add(slot)
+				closed[slot] = rt
+			}
+		}
+		t.open(ctx, kind, closed, func() { t.awaitArrival(ctx, kind, set, rt) })
+	}()
+}
+
+// closedRoutes returns the routes of those slots that can be opened.
+func (t *Tokens) closedRoutes(kind string, set *slots.Set) map[uint16]*route {
+	closed := map[uint16]*route{}
+	for slot := range set.Slots() {
+		if rt := t.table.lookup(key{kind, slot}); rt.isClosed() && !t.awaitsToken(rt) {
+			closed[slot] = rt
+		}
+	}
+	return closed
+}
+
+// open opens the closed routes of slots, and releases their messages. It first waits until this node's messages
+// on the previous routes have reached the new home, and until arrival returns.
+func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route, arrival func()) {
+	set := slots.SetOf(slices.Collect(maps.Keys(closed))...)
+	var waits sync.WaitGroup
+	waits.Go(arrival)
+	t.awaitSenders(ctx, kind, set)
+	oldHomes := slotsByNode{}
+	for slot, rt := range closed { // order: sets
+		if previous := rt.closed.previous; previous != nil && previous.used.Load() {
+			oldHomes.add(previous.to, slot)
+		}
+	}
+	oldHomes.each(func(home member.Node, moved *slots.Set) {
+		if t.View().Find(home) != nil && barrier.Flush(ctx, t.sys, home.Address) == nil {
+			t.ask(ctx, home, forwardedID, t.describe(kind, moved))
+		}
+	})
+	if waits.Wait(); ctx.Err() != nil {
+		return
+	}
+	for slot, rt := range closed { // order: slots do not matter to each other
+		rt.table.routes[slot].CompareAndSwap(rt, rt.closed.opened)
+	}
+	for _, s := range t.pendingSlots(kind, set) {
+		s.shard.Lock()
+		t.drainSlot(s)
+	}
+}
+
+// awaitSenders waits until no local sender is on its way to the send queue with a message for the slots, and
+// reports whether that was so before ctx ended.
+func (t *Tokens) awaitSenders(ctx context.Context, kind string, set *slots.Set) bool {
+	table := t.table.find(kind)
+	return table == nil || pollEach(ctx, slices.Collect(set.Slots()), func(slot uint16) bool {
+		return table.senders[slot].Load() == 0 || !table.routes[slot].Load().isClosed()
+	})
+}
+
+// awaitArrival waits until the home that rt names has what the former home held for the slots. A sender that has
+// moved here may have left messages there.
+func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slots.Set, rt *route) {
+	if rt.to.Address == t.self {
+		t.awaitFormerHomes(ctx, kind, set)
+	} else {
+		t.ask(ctx, rt.to, arrivedID, t.describe(kind, set))
+	}
+}
+
+// awaitFormerHomes waits until this node has what the senders of hand-offs held for the slots.
+func (t *Tokens) awaitFormerHomes(ctx context.Context, kind string, set *slots.Set) {
+	homes := slotsByNode{}
+	for slot, rt := range t.closedRoutes(kind, set) { // order: sets
+		homes.add(rt.closed.from, slot)
+	}
+	homes.each(func(home member.Node, moved *slots.Set) { t.ask(ctx, home, forwardedID, t.describe(kind, moved)) })
+}
+
+// handleSettle has all members open their routes to slots that have come here. The slots may then move again,
+// so a message is never under way by more than one former home.
+func (t *Tokens) handleSettle(a placement.Settle) {
+	w, routes := t.waits.Load(), t.describe(a.Kind, a.Slots)
+	opened := make(chan struct{})
+	go func() {
+		defer close(opened)
+		t.open(w.ctx, a.Kind, t.closedRoutes(a.Kind, a.Slots), func() { t.awaitFormerHomes(w.ctx, a.Kind, a.Slots) })
+	}()
+	go func() {
+		ctx, cancel := t.withinLeave(w)
+		defer cancel()
+		if t.awaitSendersBriefly(ctx, a.Kind, a.Slots) {
+			select {
+			case <-opened:
+			case <-ctx.Done():
+			}
+		}
+		var asks sync.WaitGroup
+		for _, m := range t.View().Members {
+			asks.Go(func() { t.ask(ctx, m.Node, openID, routes) })
+		}
+		asks.Wait()
+		t.noteTimeout(w, ctx.Err())
+		if w.ctx.Err() == nil {
+			t.cfg.Step(placement.Settled{Kind: a.Kind, Slots: a.Slots})
+		}
+	}()
+}
+
+// awaitSendersBriefly is awaitSenders for a move, which must not wait for a codec that hangs.
+func (t *Tokens) awaitSendersBriefly(ctx context.Context, kind string, set *slots.Set) bool {
+	ctx, cancel := context.WithTimeout(ctx, barrier.Timeout)
+	defer cancel()
+	return t.awaitSenders(ctx, kind, set)
+}
+
+// slotsByNode groups slots, so that each node gets one request.
+type slotsByNode map[member.Node]*slots.Set
+
+func (m slotsByNode) add(n member.Node, slot uint16) {
+	if m[n] == nil {
+		m[n] = new(slots.Set)
+	}
+	m[n].Add(slot)
+}
+
+// each calls f for all nodes concurrently, and waits for the calls.
+func (m slotsByNode) each(f func(member.Node, *slots.Set)) {
+	var calls sync.WaitGroup
+	for n, set := range m { // order: concurrent
+		calls.Go(func() { f(n, set) })
+	}
+	calls.Wait()
+}

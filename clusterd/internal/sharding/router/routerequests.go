@@ -1,0 +1,131 @@
+package router
+
+import (
+	"context"
+	"slices"
+
+	pa "github.com/asynkron/protoactor-go/actor"
+
+	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
+	"github.com/pando-go/pando/clusterd/slots"
+)
+
+// The requests with which nodes confirm the end of a route. Each carries a [placement.Correction] with the
+// caller's routes to the slots in question, and the reply is empty. The receiver replies once:
+const (
+	requestPrefix = "$routes/"
+	forwardedID   = requestPrefix + "forwarded" // the next homes have what it had for the slots, or for any if none is named
+	arrivedID     = requestPrefix + "arrived"   // it has the slots, and what their former homes held for them
+	openID        = requestPrefix + "open"      // it has opened those routes
+	leavingID     = requestPrefix + "leaving"   // its messages by way of the caller have reached their homes
+)
+
+// describe returns this node's routes to slots.
+func (t *Tokens) describe(kind string, set *slots.Set) placement.Correction {
+	routes := placement.Correction{Kind: kind}
+	for slot := range set.Slots() {
+		if rt, known := t.table.home(key{kind, slot}); known {
+			routes.Current = placement.AppendSpan(routes.Current, placement.Span{First: slot, Last: slot, Node: rt.to, Epoch: placement.Epoch(rt.epoch)})
+		}
+	}
+	return routes
+}
+
+// ask sends a request to another member that routes messages. It returns when that has replied or makes no
+// progress, or when ctx ends.
+func (t *Tokens) ask(ctx context.Context, to member.Node, id string, routes placement.Correction) {
+	view := t.View()
+	if to.Address == t.self || !view.Routers[to] {
+		return
+	}
+	request, err := wire.Append(nil, placement.Message{View: view.Number, Body: routes})
+	if err == nil {
+		err = barrier.Ask(ctx, t.sys, pa.NewPID(to.Address, id), request)
+	}
+	if err != nil {
+		t.log.Debug("route not confirmed", "to", to, "request", id, "error", err)
+	}
+}
+
+// receiveRequest answers a request in the background.
+func (t *Tokens) receiveRequest(id string, msg any) {
+	_, body, caller := pa.UnwrapEnvelope(msg)
+	request, _ := body.([]byte)
+	m, err := wire.Decode(request)
+	routes, ok := m.Body.(placement.Correction)
+	if !ok || caller == nil {
+		t.log.Debug("route request refused", "request", id, "error", err)
+		return
+	}
+	ctx := t.waits.Load().ctx
+	go func() {
+		switch id {
+		case forwardedID:
+			t.handleForwarded(ctx, routes)
+		case arrivedID:
+			t.handleArrived(ctx, routes)
+		case openID:
+			t.handleOpen(ctx, m, routes)
+		case leavingID:
+			t.awaitLinks(ctx, func(l *link) bool { return l.to.Address == caller.Address })
+		}
+		t.sys.Proto().Root.Send(caller, actor.ProtocolBytes{})
+	}()
+}
+
+func (t *Tokens) handleForwarded(ctx context.Context, routes placement.Correction) {
+	if routes.Kind == "" {
+		t.awaitForwarded(ctx)
+		return
+	}
+	set := slotsOf(routes)
+	pollEach(ctx, slices.Collect(set.Slots()), func(slot uint16) bool { return t.stateOf(key{routes.Kind, slot}) != inTransit })
+	t.awaitQueues(ctx, pendingQueuesOf(t.pendingSlots(routes.Kind, set)), (*queue).forwardsSince)
+	homes := slotsByNode{}
+	for slot := range set.Slots() {
+		if rt, known := t.table.home(key{routes.Kind, slot}); known {
+			homes.add(rt.to, slot)
+		}
+	}
+	homes.each(func(home member.Node, _ *slots.Set) { _ = barrier.Flush(ctx, t.sys, home.Address) })
+}
+
+func (t *Tokens) handleArrived(ctx context.Context, routes placement.Correction) {
+	if t.awaitRoutes(ctx, routes) {
+		t.awaitFormerHomes(ctx, routes.Kind, slotsOf(routes))
+	}
+}
+
+func (t *Tokens) handleOpen(ctx context.Context, m placement.Message, routes placement.Correction) {
+	t.cfg.Step(placement.Packet{Peer: member.Node{Address: t.self, UID: t.sys.UID()}, Message: m})
+	brief, cancel := context.WithTimeout(ctx, barrier.Timeout) // this node may lack the view
+	defer cancel()
+	if set := slotsOf(routes); t.awaitRoutes(brief, routes) && t.awaitSendersBriefly(brief, routes.Kind, set) {
+		t.open(ctx, routes.Kind, t.closedRoutes(routes.Kind, set), func() {}) // the home has awaited the arrival
+	}
+}
+
+// awaitRoutes waits until this node has these routes or later ones, and the tokens of those that lead here. It
+// reports whether that was so before ctx ended.
+func (t *Tokens) awaitRoutes(ctx context.Context, routes placement.Correction) bool {
+	return pollEach(ctx, slices.Clone(routes.Current), func(span placement.Span) bool {
+		for slot := span.First; slot <= span.Last; slot++ {
+			if rt := t.table.lookup(key{routes.Kind, slot}); rt == nil || rt.to.Address != "" && rt.epoch < uint64(span.Epoch) || t.awaitsToken(rt) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+func slotsOf(routes placement.Correction) *slots.Set {
+	set := new(slots.Set)
+	for _, span := range routes.Current {
+		set.AddRange(span.First, span.Last)
+	}
+	return set
+}
