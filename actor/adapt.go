@@ -74,12 +74,7 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 }
 
-func _[A, B any]() {
-	var _ interface{ AdapterTarget() *pa.PID } = (*adapter[A, B])(nil)
-}
-
-// AdapterTarget returns the receiver of the mapped messages. The router of entities finds this method on the
-// process of a subscriber.
+// AdapterTarget returns the receiver of the mapped messages.
 func (a *adapter[A, B]) AdapterTarget() *pa.PID { return a.to.PID() }
 
 // SendWait maps a message and waits for room at the target.
@@ -102,6 +97,11 @@ func (a *adapter[A, B]) adapt(msg any) (m any, err error) {
 	if a.terminated.Load() {
 		return m, ErrStopped
 	}
+	return a.Convert(msg)
+}
+
+// Convert maps a message, even if the adapter has stopped.
+func (a *adapter[A, B]) Convert(msg any) (m any, err error) {
 	in, ok := msg.(A)
 	if !ok {
 		return m, withText(ErrMessageType, fmt.Sprintf("actor: this adapter accepts %v, not %T", reflect.TypeFor[A](), msg))

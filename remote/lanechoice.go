@@ -38,7 +38,7 @@ func dedicatedLaneOf(id string) (index uint32, ok bool) {
 		return callLane, !toActor
 	case "$flushed", "$durable.list", "$entity.process":
 		return callLane, true
-	case "$durable.groups", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers-leave":
+	case "$durable.groups", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers", "$subscribers-leave":
 		return serviceLane, true
 	case "$client":
 		return serviceLane, rest == "hello//" || rest == "confirm///"

@@ -5,7 +5,6 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
 const (
@@ -42,8 +41,8 @@ func (b *backlog) admit(p *payload) bool {
 		return true
 	}
 	waiting := b.mailboxLen()
-	if waiting >= minBacklog && p.size == 0 {
-		p.size = deliveryBytes + topics.SizeOf(p.message)
+	if waiting >= minBacklog {
+		p.measure()
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()

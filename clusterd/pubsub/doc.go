@@ -21,8 +21,8 @@
 //
 // # Concurrency
 //
-// All functions and methods are safe for concurrent use, and only [Topic.Listen] waits for other nodes.
-// Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or
+// All functions and methods are safe for concurrent use, and only [Topic.Subscribe] and [Topic.Listen] wait
+// for other nodes. Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or
 // other subscribers.
 //
 // Messages from other nodes and clients reach those mailboxes through one FIFO queue per topic and node.
@@ -32,14 +32,13 @@
 //
 // # Guarantees
 //
-// Messages that one goroutine publishes to a topic reach each subscriber in order, at most once.
+// Messages that one goroutine publishes to a topic reach each subscriber in order, at most once. That
+// includes an entity that moves, which misses none; see [Topic.Subscribe].
 //
 // # Limits
 //
-// Delivery is not guaranteed. A subscription takes a few milliseconds to reach all nodes, and
-// messages do not cross a network partition. Messages to a group may be reordered while members
-// join or leave. An entity that subscribes in Started misses what is published while it moves, and
-// receives the rest once and in order.
+// Delivery is not guaranteed. Messages do not cross a network partition, and are lost with a node that crashes.
+// Messages to a group may be reordered while members join, leave or move.
 //
 // About 128 MiB of a topic's publications may wait in a subscriber's mailbox. As much may wait in the
 // topic's queue on their way there, and 256 MiB in all queues of a node. A message with a custom codec counts

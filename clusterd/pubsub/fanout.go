@@ -41,7 +41,7 @@ var errLate = errors.New("pubsub: a later publication of this client has arrived
 type delivery struct {
 	message    any
 	group      string // "" for the subscribers that get every message
-	maxMark    mark   // unless it is zero, subscriptions with a higher mark are skipped
+	mark       mark   // of a broadcast
 	mayForward bool   // to another node, if the group has no member here anymore
 
 	size int64
@@ -70,6 +70,7 @@ type clientTopic struct {
 type queue struct {
 	list     []delivery // the first one is in progress
 	bytes    int64
+	finished int           // the number of deliveries so far
 	progress chan struct{} // unbuffered; each finished delivery releases one publisher
 
 	checkedAt     time.Time
@@ -217,11 +218,27 @@ func (f *fanOut) advance(topic string, q *queue) (next delivery, ok bool) {
 	f.bytes -= q.list[0].size
 	q.list[0] = delivery{}
 	q.list = q.list[1:]
+	q.finished++
 	if len(q.list) == 0 {
 		delete(f.queues, topic)
 		return delivery{}, false
 	}
 	return q.list[0], true
+}
+
+// await waits for the deliveries that are in a topic's queue.
+func (f *fanOut) await(ctx context.Context, topic string) {
+	f.mu.RLock()
+	q, last := f.queues[topic], 0
+	if q != nil {
+		last = q.finished + len(q.list)
+	}
+	f.mu.RUnlock()
+	inbox.Poll(ctx, func() bool {
+		f.mu.RLock()
+		defer f.mu.RUnlock()
+		return q == nil || q.finished >= last
+	})
 }
 
 // drain waits until all queues are empty, for at most a second.

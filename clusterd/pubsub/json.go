@@ -36,29 +36,62 @@ func (t Topic[M]) decoder() topics.Decoder {
 type payload struct {
 	message any
 	header  map[string]string
+	mark    mark           // of a broadcast
 	size    int64          // in bytes; 0 until it is needed
 	decoder topics.Decoder // the one that made decoded; nil if there is nothing to share
 	decoded any
 }
 
-// tell sends a message to a local subscriber. It decodes the message for a subscriber of a JSON topic.
-func (h *mediator) tell(to *pa.PID, b *backlog, name string, p *payload) {
-	m := p.message
-	if data, ok := m.([]byte); ok {
-		if d, ok := h.decoders.Load(decoderKey{name, to.Id}); ok {
-			var err error
-			if m, err = p.decode(h.sys, d.(topics.Decoder), data); err != nil {
-				h.sys.DeadLetter(to, nil, data, err)
-				return
-			}
+// measure returns the size of the message.
+func (p *payload) measure() int64 {
+	if p.size == 0 {
+		p.size = deliveryBytes + topics.SizeOf(p.message)
+	}
+	return p.size
+}
+
+// precedes reports whether the message was broadcast before a mark.
+func (p *payload) precedes(m mark) bool { return p.mark != 0 && p.mark < m }
+
+// tell sends a message to a local subscriber.
+func (h *mediator) tell(to *pa.PID, l local, name string, p *payload) {
+	if l.outlet != nil {
+		l.outlet.offer(p)
+		return
+	}
+	var decoder topics.Decoder
+	if _, ok := p.message.([]byte); ok {
+		d, _ := h.decoders.Load(decoderKey{name, to.Id})
+		decoder, _ = d.(topics.Decoder)
+	}
+	if p.precedes(l.from) {
+		return
+	}
+	if m, ok := h.admit(to, l.backlog, decoder, name, p); ok {
+		h.sys.Proto().Root.Send(to, topics.Wrap(m, p.header)) // each receiver owns its headers
+	}
+}
+
+// admit returns the message for one subscriber, or makes it a dead letter. d may be nil.
+func (h *mediator) admit(to *pa.PID, b *backlog, d topics.Decoder, name string, p *payload) (m any, ok bool) {
+	m = p.message
+	if data, ok := m.([]byte); ok && d != nil {
+		var err error
+		if m, err = p.decode(h.sys, d, data); err != nil {
+			h.sys.DeadLetter(to, nil, data, err)
+			return nil, false
 		}
 	}
 	if !b.admit(p) {
-		h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id)
-		h.sys.DeadLetter(to, nil, m, errSlowSubscriber)
-		return
+		h.dropForSlow(to, name, m)
+		return nil, false
 	}
-	h.sys.Proto().Root.Send(to, topics.Wrap(m, p.header)) // each receiver owns its headers
+	return m, true
+}
+
+func (h *mediator) dropForSlow(to *pa.PID, name string, m any) {
+	h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id)
+	h.sys.DeadLetter(to, nil, m, errSlowSubscriber)
 }
 
 // decode returns the previous subscriber's message if it can be shared, and otherwise a new one.

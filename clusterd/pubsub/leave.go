@@ -2,13 +2,13 @@ package pubsub
 
 import (
 	"context"
+	"errors"
 	"sync"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
-	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
@@ -20,10 +20,12 @@ import (
 // leaveID is the id at which a node takes that request.
 const leaveID = "$subscribers-leave/"
 
-// leave waits for the messages that are in this node's routers or on their way to its subscribers.
+// leave waits until other nodes have taken over its outlets, and for the messages
+// that are in this node's routers or on their way to its subscribers.
 func (h *mediator) leave(ctx context.Context) error {
 	ctx, cancel := leavetime.WithinHook(ctx)
 	defer cancel()
+	handedOver := inbox.Poll(ctx, func() bool { return !h.entities.awaitsTakeOver() && h.handOvers.releases.Load() == 0 })
 	h.flushRouters(ctx)
 	h.subscribeMu.Lock()
 	hasSubscribers := len(h.subscribers) > 0
@@ -32,17 +34,17 @@ func (h *mediator) leave(ctx context.Context) error {
 		h.awaitSenders(ctx)
 	}
 	h.fanOut.drain(ctx)
+	if !handedOver {
+		return errors.New("subscribers that have moved may miss publications")
+	}
 	return nil
 }
 
 func (h *mediator) awaitSenders(ctx context.Context) {
 	var asks sync.WaitGroup
 	defer asks.Wait()
-	for _, m := range h.node.View().Members {
-		if m.Reachable && m.Address != h.sys.Address() && tables.HostedBy(m.Info) {
-			request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(m.Address, leaveID)).With(actor.ProtocolBytes{})
-			asks.Go(func() { _, _ = actor.Ask[[]byte](ctx, request.Within(barrier.Timeout)) }) // the leave continues anyway
-		}
+	for _, peer := range h.peers() {
+		asks.Go(func() { _ = barrier.Ask(ctx, h.sys, pa.NewPID(peer.Address, leaveID), nil) }) // the leave continues anyway
 	}
 }
 
@@ -54,14 +56,17 @@ func (h *mediator) receiveLeave(_ *pa.PID, msg any) {
 
 // confirmLeave replies once this node avoids the sender's node, and its earlier messages have arrived.
 func (h *mediator) confirmLeave(sender *pa.PID) {
-	ctx, cancel := context.WithTimeout(context.Background(), barrier.Timeout)
+	ctx, cancel := context.WithTimeout(h.ctx, barrier.Timeout)
 	defer cancel()
-	inbox.Poll(ctx, func() bool { return h.fanOut.stopped.Load() || !h.staying()[sender.Address] })
-	h.flushRouters(ctx)
-	barrier.Wait(ctx, h.sys)
-	if ctx.Err() == nil {
-		h.sys.Proto().Root.Send(sender, actor.ProtocolBytes{})
-	}
+	inbox.Poll(ctx, func() bool { return !h.staying()[sender.Address] })
+	h.flush(sender)
+}
+
+// flush replies once the sender's node has what this one has published or routed to it so far.
+func (h *mediator) flush(sender *pa.PID) {
+	h.handOvers.publishers.await()
+	_ = barrier.Flush(h.ctx, h.sys, sender.Address) // the reply says only that waiting is over
+	h.sys.Proto().Root.Send(sender, actor.ProtocolBytes{})
 }
 
 // flushRouters waits until this node's routers follow its view, and have passed on their earlier messages.

@@ -30,7 +30,7 @@ func (t Topic[M]) Listen(ctx context.Context, n *clusterd.Node, opts ...Option) 
 		JSON:    t.json,
 		Stopped: clusterd.ErrStopped,
 		Subscribe: func(who actor.Ref[any]) error {
-			if err := NewTopic[any](t.name).Subscribe(n, who, opts...); err != nil {
+			if _, _, err := NewTopic[any](t.name).subscribe(n, who, opts); err != nil {
 				return err
 			}
 			return topics.Confirm(ctx, n, topics.Key(t.name, GroupOf(opts...), who.String()))

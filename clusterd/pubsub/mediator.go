@@ -2,6 +2,7 @@ package pubsub
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -9,7 +10,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"github.com/tidwall/btree"
@@ -20,6 +20,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
@@ -41,6 +43,13 @@ type mediator struct {
 	watcher actor.Ref[any] // watches subscribers
 	pending pending
 	fanOut  *fanOut
+	ctx     context.Context // ends when the node stops
+	cancel  context.CancelFunc
+
+	marks         markClock
+	entities      entities
+	handOvers     handOvers
+	confirmations confirmations
 
 	decoders sync.Map // from decoderKey to topics.Decoder; written under subscribeMu
 
@@ -50,10 +59,10 @@ type mediator struct {
 
 	subscribeMu sync.Mutex             // keeps subscribers and the table consistent
 	subscribers map[string]*subscriber // by ref, those of this node; under subscribeMu
-	lastMark    atomic.Int64           // a mark; written under subscribeMu
 	mu          sync.RWMutex           // guards what follows
 	topics      map[string]*topic
-	total       int // subscriptions of all topics
+	closing     map[string]*gossipstore.Entry // by topic: the closing row with the highest mark
+	total       int                           // subscriptions of all topics
 }
 
 // subscriber is an actor of this node.
@@ -65,8 +74,10 @@ type subscriber struct {
 // topic is what a node knows of the subscribers of one topic.
 type topic struct {
 	all    map[subscription]bool
-	refs   map[string]int    // how many subscriptions each actor has
-	groups map[string]*group // "" has those that get every message
+	routed map[subscription]string // the routees of the subscriptions that are not closing; see [mediator.routee]
+	refs   map[string]int          // how many of those each routee has
+	mark   mark                    // the highest seen
+	groups map[string]*group       // "" has those that get every message
 }
 
 // subscriberTree is a [btree.Map]. It is an interface so that importers do not compile that type again.
@@ -83,30 +94,35 @@ type group struct {
 	remote map[string]int             // by the address of another node: how many it has
 	cached atomic.Pointer[recipients] // nil = not known since the last change
 
-	backlogs   map[string]*backlog // of the local subscribers, by id
-	localMarks map[string]mark     // by id, for resumed subscriptions only
-	nodeMarks  map[string]mark     // by address: the highest seen
+	locals map[string]local // by id
+}
+
+// local is a subscription on this node.
+type local struct {
+	outlet  *outlet // nil for an actor, which has the other fields
+	backlog *backlog
+	from    mark
 }
 
 // recipients are the targets of a broadcast: the local subscribers and the mediators of other nodes.
 type recipients struct {
-	local, nodes          []*pa.PID
-	localMarks, nodeMarks []mark     // parallel to local and nodes
-	backlogs              []*backlog // parallel to local
+	local, nodes []*pa.PID
+	locals       []local // parallel to local
+	mark         mark
 }
 
-// recipients returns the cached targets. Callers hold the mediator's lock, for reading at least.
-func (g *group) recipients(topic string) *recipients {
+// recipients returns the cached targets of a broadcast. Callers hold the mediator's lock, for reading at least.
+func (t *topic) recipients(name string) *recipients {
+	g := t.groups[""]
 	if a := g.cached.Load(); a != nil {
 		return a
 	}
-	a := &recipients{local: g.local.Values(), localMarks: make([]mark, g.local.Len()), backlogs: make([]*backlog, g.local.Len())}
+	a := &recipients{local: g.local.Values(), locals: make([]local, g.local.Len()), mark: max(t.mark, 1)} // zero would skip nothing
 	for i, who := range a.local {
-		a.localMarks[i], a.backlogs[i] = g.localMarks[who.Id], g.backlogs[who.Id]
+		a.locals[i] = g.locals[who.Id]
 	}
 	for address := range g.remote { // order: each gets the message by itself
-		a.nodes = append(a.nodes, broadcastPID(address, topic, g.nodeMarks[address]))
-		a.nodeMarks = append(a.nodeMarks, g.nodeMarks[address])
+		a.nodes = append(a.nodes, broadcastPID(address, name, a.mark))
 	}
 	g.cached.Store(a)
 	return a
@@ -122,8 +138,7 @@ func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder
 	defer h.subscribeMu.Unlock()
 	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
 	if resumed {
-		h.lastMark.Store(max(h.lastMark.Load()+1, time.Now().UnixNano()))
-		rows[0].Value = mark(h.lastMark.Load()).String()
+		rows[0].Value = h.marks.issue(nil).String()
 	}
 	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
@@ -154,6 +169,16 @@ func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder
 		h.sys.SetExposed(who.Id, true) // for routers on other nodes
 	}
 	return nil
+}
+
+var _ topics.Mediator = (*mediator)(nil)
+
+// Resume implements topics.Mediator.
+func (h *mediator) Resume(topic string, who actor.Ref[any]) error {
+	if err := topicname.Check(topic, ""); err != nil {
+		return err
+	}
+	return h.subscribe(subscription{topic: topic, ref: who.String()}, who.PID(), nil, true)
 }
 
 func (h *mediator) unsubscribe(ref string, who *pa.PID, topic string) error {
@@ -223,36 +248,83 @@ func (h *mediator) handleChange(old, new *gossipstore.Entry) {
 	defer h.mu.Unlock()
 	t := h.topics[s.topic]
 	if t == nil {
-		t = &topic{all: map[subscription]bool{}, refs: map[string]int{}, groups: map[string]*group{}}
+		t = &topic{all: map[subscription]bool{}, routed: map[subscription]string{}, refs: map[string]int{}, groups: map[string]*group{}}
 		h.topics[s.topic] = t
 	}
-	if ref, err := actor.ParseRef[any](h.sys, s.ref); err == nil && t.all[s] != (new != nil) {
-		before := len(t.all)
-		t.change(s, ref.PID(), new != nil, h.sys.Address())
-		if who := ref.PID(); new != nil && who.Address == h.sys.Address() {
-			t.groups[s.group].backlogs[who.Id] = &backlog{mailboxLen: h.sys.MailboxLen(who)}
-		}
-		if new != nil && new.Value != "" {
-			t.groups[s.group].addMark(ref.PID(), parseMark(new.Value), h.sys.Address())
-		}
-		h.total += len(t.all) - before
-		t.refs[s.ref] += len(t.all) - before
-		if t.refs[s.ref] == 0 {
-			delete(t.refs, s.ref)
-		}
+	if ref, err := actor.ParseRef[any](h.sys, s.ref); err == nil {
+		h.applyRow(t, s, ref.PID(), new)
 	}
 	if len(t.all) == 0 {
 		delete(h.topics, s.topic)
+		delete(h.closing, s.topic)
 	}
 	if _, ok := h.routed.Load(s.topic); ok {
 		h.notify(s)
 	}
 }
 
+// applyRow applies the row of a subscription, which is nil if that has ended. Callers hold the lock.
+func (h *mediator) applyRow(t *topic, s subscription, who *pa.PID, row *gossipstore.Entry) {
+	isLocal, closing := who.Address == h.sys.Address(), row != nil && isClosing(row.Value)
+	var m mark
+	if row != nil {
+		m = parseMark(row.Value)
+	}
+	if present := row != nil && (!closing || isLocal || s.group == ""); t.all[s] != present {
+		before := len(t.all)
+		t.change(s, who, present, h.sys.Address())
+		h.total += len(t.all) - before
+		if present && isLocal {
+			t.groups[s.group].locals[who.Id] = local{h.outletAt(who), &backlog{mailboxLen: h.sys.MailboxLen(who)}, m}
+		}
+	}
+	if row != nil && !closing {
+		t.addRoutee(s, h.routee(s.ref, who))
+	} else {
+		t.removeRoutee(s)
+	}
+	if s.group == "" && m > t.mark {
+		h.marks.observe(m)
+		t.mark = m
+		t.groups[""].cached.Store(nil)
+	}
+	switch highest := h.closing[s.topic]; {
+	case closing && s.group == "" && (highest == nil || m > parseMark(highest.Value)):
+		h.closing[s.topic] = row
+	case row == nil && highest != nil && highest.Key == s.key():
+		delete(h.closing, s.topic)
+	}
+}
+
+// routee returns the ref by which routers and [Topic.Members] reach a subscriber. That of an entity stays the same
+// when it moves.
+func (h *mediator) routee(ref string, who *pa.PID) string {
+	if name, ok := entityOf(who.Id); ok && router.Of(h.sys).RoutesEntities() {
+		return actor.RefOf[any](h.sys, pa.NewPID(actor.EntityAddress, name)).String()
+	}
+	return ref
+}
+
+func (t *topic) addRoutee(s subscription, routee string) {
+	if t.routed[s] == "" {
+		t.routed[s] = routee
+		t.refs[routee]++
+	}
+}
+
+func (t *topic) removeRoutee(s subscription) {
+	if routee := t.routed[s]; routee != "" {
+		delete(t.routed, s)
+		if t.refs[routee]--; t.refs[routee] == 0 {
+			delete(t.refs, routee)
+		}
+	}
+}
+
 func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	g := t.groups[s.group]
 	if g == nil {
-		g = &group{local: new(btree.Map[string, *pa.PID]), remote: map[string]int{}, backlogs: map[string]*backlog{}}
+		g = &group{local: new(btree.Map[string, *pa.PID]), remote: map[string]int{}, locals: map[string]local{}}
 		t.groups[s.group] = g
 	}
 	g.cached.Store(nil)
@@ -267,13 +339,11 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 		return
 	case who.Address == self:
 		g.local.Delete(who.Id)
-		delete(g.localMarks, who.Id)
-		delete(g.backlogs, who.Id)
+		delete(g.locals, who.Id)
 	default:
 		g.remote[who.Address]--
 		if g.remote[who.Address] == 0 {
 			delete(g.remote, who.Address)
-			delete(g.nodeMarks, who.Address)
 		}
 	}
 	delete(t.all, s)
@@ -282,11 +352,12 @@ func (t *topic) change(s subscription, who *pa.PID, joins bool, self string) {
 	}
 }
 
-func (h *mediator) members(name string) []subscription {
+// members returns the routees of a topic by their subscriptions.
+func (h *mediator) members(name string) map[subscription]string {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	if t := h.topics[name]; t != nil {
-		return slices.Collect(maps.Keys(t.all))
+		return maps.Clone(t.routed)
 	}
 	return nil
 }

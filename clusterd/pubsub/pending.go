@@ -73,6 +73,7 @@ func (h *mediator) Loaded(uid uint64, complete bool) {
 // Stopped implements tables.LoadObserver.
 func (h *mediator) Stopped() {
 	h.pending.release(h.tables.Incarnation(), func(p publication) { h.deadLetter(p.topic, p.message, clusterd.ErrStopped) })
+	h.cancel()
 	h.fanOut.stop()
 }
 
@@ -108,8 +109,8 @@ func (q *pending) release(uid uint64, f func(publication)) {
 // forward sends a publication to the other nodes and the remaining groups.
 func (h *mediator) forward(p publication) {
 	all, groups := h.targets(p.topic)
-	for i, node := range all.nodes {
-		h.sys.Proto().Root.Send(broadcastPID(node.Address, p.topic, min(all.nodeMarks[i], p.maxMark)), p.message)
+	for _, node := range all.nodes {
+		h.sys.Proto().Root.Send(broadcastPID(node.Address, p.topic, min(all.mark, p.maxMark)), p.message)
 	}
 	h.sendToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message, h.fanOut.post)
 }

@@ -27,6 +27,9 @@ type dispatch func(topic string, d delivery)
 
 // publish sends a message to the subscribers that get every one, and to one member of each group.
 func (h *mediator) publish(name string, m any, local dispatch) {
+	running := h.handOvers.publishing.Load()
+	running.Add(1)
+	defer running.Add(-1)
 	joining := h.joining() // first, or the targets could be those of a node that is still joining
 	all, groups := h.targets(name)
 	p := publication{topic: name, message: m}
@@ -36,7 +39,7 @@ func (h *mediator) publish(name string, m any, local dispatch) {
 		p.maxMark = mark(time.Now().UnixNano()) - 1
 	}
 	if len(all.local) > 0 {
-		local(name, delivery{message: m, maxMark: mark(max(h.lastMark.Load(), 1))})
+		local(name, delivery{message: m, mark: all.mark})
 	}
 	if joining {
 		h.publishJoining(p, groups, local)
@@ -56,9 +59,9 @@ func (h *mediator) targets(name string) (all recipients, groups []string) {
 	if t == nil {
 		return all, nil
 	}
-	for group, g := range t.groups {
+	for group := range t.groups {
 		if group == "" {
-			all = *g.recipients(name)
+			all = *t.recipients(name)
 		} else {
 			groups = append(groups, group)
 		}
@@ -129,12 +132,17 @@ func (h *mediator) receive(to *pa.PID, msg any) {
 	if err != nil {
 		return
 	}
-	h.fanOut.post(name, delivery{message: msg, group: group, maxMark: parseMark(hops), mayForward: hops == "0"})
+	d := delivery{message: msg, group: group, mayForward: hops == "0"}
+	if group == "" {
+		d.mark = parseMark(hops)
+		h.marks.observe(d.mark)
+	}
+	h.fanOut.post(name, d)
 }
 
 // deliver puts a message into the mailboxes of this node's subscribers.
 func (h *mediator) deliver(name string, d delivery) {
-	p := payload{size: d.size}
+	p := payload{size: d.size, mark: d.mark}
 	p.message, p.header = topics.Unwrap(d.message)
 	if d.group != "" {
 		h.deliverToGroup(name, d, &p)
@@ -143,13 +151,11 @@ func (h *mediator) deliver(name string, d delivery) {
 	h.mu.RLock()
 	var here recipients
 	if t := h.topics[name]; t != nil && t.groups[""] != nil {
-		here = *t.groups[""].recipients(name)
+		here = *t.recipients(name)
 	}
 	h.mu.RUnlock()
 	for i, who := range here.local {
-		if d.maxMark == 0 || here.localMarks[i] <= d.maxMark {
-			h.tell(who, here.backlogs[i], name, &p)
-		}
+		h.tell(who, here.locals[i], name, &p)
 	}
 }
 
@@ -165,18 +171,22 @@ func (h *mediator) deliverToGroup(name string, d delivery, p *payload) {
 	case isMediator(who):
 		h.sys.Proto().Root.Send(who, topics.Relayed(h.sys, d.message))
 	default:
-		h.tell(who, h.backlogOf(name, d.group, who), name, p)
+		if l, ok := h.localOf(name, d.group, who); ok || !strings.HasPrefix(who.Id, outletPrefix) {
+			h.tell(who, l, name, p)
+		} else { // the outlet has just closed
+			h.deliverToGroup(name, d, p)
+		}
 	}
 }
 
-// backlogOf returns the backlog of a local member of a group, or nil if it has left.
-func (h *mediator) backlogOf(name, group string, who *pa.PID) *backlog {
+// localOf returns a local member of a group, or false if it has left.
+func (h *mediator) localOf(name, group string, who *pa.PID) (l local, ok bool) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	if t := h.topics[name]; t != nil && t.groups[group] != nil {
-		return t.groups[group].backlogs[who.Id]
+		l, ok = t.groups[group].locals[who.Id]
 	}
-	return nil
+	return l, ok
 }
 
 func (h *mediator) deadLetter(name string, msg any, reason error) {

@@ -484,7 +484,7 @@ func TestEntitiesSubscribe(t *testing.T) {
 	}, func(k *clustertest.Kit) {
 		for round := range 2 {
 			k.Settle()
-			time.Sleep(10 * time.Second) // a reader misses what is published while it moves
+			time.Sleep(10 * time.Second) // the readers of a node that has died start again
 			members(k, 6, 2, 3)
 			must(k, news.Publish(k.Node(3), wrapperspb.String("hello")))
 			time.Sleep(time.Second)

@@ -16,9 +16,9 @@ import (
 // all nodes send equal keys to the same subscriber. An empty name gives the actor a generated one. It
 // runs until it or the node is stopped.
 //
-// Subscribers on a leaving member are routees only if the topic has no others. That member waits up
-// to 2 s for messages in transit, but not for its actors to handle them. To finish that work, stop the
-// subscribers in a clusterd.AfterLeave hook.
+// An entity remains a routee while it moves, and keeps its keys unless it has subscribed an adapter. Other
+// subscribers on a leaving member are routees only if the topic has no others. That member waits for the
+// messages in transit.
 func Router[M any](n *clusterd.Node, name string, t Topic[M], r actor.Routing[M]) (actor.Ref[M], error) {
 	h, err := t.mediator(n)
 	if err != nil {
@@ -63,7 +63,7 @@ func (f *routeeSet) refresh(h *mediator, staying, reachable map[string]bool) {
 	if f.lastResort = !h.hasSubscriberOn(f.topic, staying); f.lastResort {
 		nodes = reachable
 	}
-	f.update(h.reachableSubscribers(f.topic, nodes))
+	f.update(h.routees(f.topic, nodes, reachable))
 }
 
 // update makes the routees those that are wanted.
@@ -110,20 +110,21 @@ func (h *mediator) notify(m any) {
 	}
 }
 
-// reachableSubscribers are the subscribers of a topic that can be reached, by their refs.
-func (h *mediator) reachableSubscribers(name string, reachable map[string]bool) map[string]bool {
+// routees returns the subscribers of a topic on some nodes, and the entities on all reachable ones.
+func (h *mediator) routees(name string, nodes, reachable map[string]bool) map[string]bool {
 	list := map[string]bool{}
-	for _, s := range h.members(name) {
-		if h.isReachable(s.ref, reachable) {
-			list[s.ref] = true
+	for s, routee := range h.members(name) { // order: it fills a set
+		if address := h.nodeOf(s); nodes[address] || routee != s.ref && reachable[address] {
+			list[routee] = true
 		}
 	}
 	return list
 }
 
-func (h *mediator) isReachable(text string, reachable map[string]bool) bool {
-	ref, err := actor.ParseRef[any](h.sys, text)
-	return err == nil && reachable[ref.PID().GetAddress()]
+// nodeOf returns the address of a subscription's node.
+func (h *mediator) nodeOf(s subscription) string {
+	ref, _ := actor.ParseRef[any](h.sys, s.ref) // a malformed ref has no address
+	return ref.PID().GetAddress()
 }
 
 // hasSubscriberOn reports whether a topic has a subscriber on one of the nodes.
@@ -147,7 +148,7 @@ func (h *mediator) hasSubscriberOn(name string, nodes map[string]bool) bool {
 	return false
 }
 
-// subscribed reports whether an actor is among the subscribers of a topic.
+// subscribed reports whether a routee is among the subscribers of a topic.
 func (h *mediator) subscribed(name, ref string) bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()

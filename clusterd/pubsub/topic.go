@@ -31,7 +31,7 @@ var (
 	// ErrFull means that this node's subscriptions and replicated data have reached 1 GiB.
 	ErrFull = gossipstore.ErrFull
 	// ErrNotLocal means that the subscriber is not an actor of this node. An entity subscribes with
-	// its Context.Self, and the subscription lasts until that instance stops.
+	// its Context.Self.
 	ErrNotLocal = errors.New("pubsub: the subscriber does not run on this node")
 )
 
@@ -74,30 +74,64 @@ func GroupOf(opts ...Option) string {
 // Subscribe subscribes an actor of this node until it stops or [Topic.Unsubscribe] is called. It is
 // idempotent. An actor with a chosen name is exposed to other nodes until it stops. It may return any
 // error of this package.
+//
+// Subscribe returns once all members know the subscription, which takes a round trip. It does not wait before
+// the node has joined, or while a member is unreachable. A member that stops responding delays it once, by 2 s.
+//
+// An in-memory entity subscribes its Context.Self, and publications reach it like tells to its ref. The
+// subscription continues without a gap through moves and restarts that keep the entity's state. Subscribing again
+// in Started changes nothing. The subscription ends when the entity stops, is passivated or loses its state.
+// An entity without a state gets the same continuity if it subscribes in Started, and always runs or is remembered.
+//
+// An adapter to Context.Self cannot move. Its subscription continues if Started subscribes a new adapter to the
+// same topic and group. Otherwise a move ends it, and logs an error. Changes in Stopped do not affect the next behavior.
 func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) error {
-	h, err := t.mediator(n)
-	if err != nil {
-		return err
+	h, key, err := t.subscribe(n, who, opts)
+	if err == nil && key != "" {
+		h.confirm(key, 0)
+	}
+	return err
+}
+
+// subscribe does not wait. It returns the key of the row that the members may not know yet, or "".
+func (t Topic[M]) subscribe(n *clusterd.Node, who actor.Ref[M], opts []Option) (h *mediator, key string, err error) {
+	if h, err = t.mediator(n); err != nil {
+		return nil, "", err
 	}
 	s := subscription{topic: t.name, group: GroupOf(opts...), ref: who.String()}
 	if err := topicname.Check(s.topic, s.group); err != nil {
-		return err
+		return nil, "", err
 	}
 	pid := who.PID()
 	if pid == nil || pid.Address != n.System().Address() {
-		return fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
+		return nil, "", fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
 	}
-	resumed := s.group == "" && router.Of(h.sys).ContinuesSubscription(pid)
-	return h.subscribe(s, pid, t.decoder(), resumed)
+	if owner, convert, ok := router.SubscriberOf(h.sys, pid); ok {
+		b := &binding{convert: convert, decoder: t.decoder()}
+		if convert != nil {
+			b.adapter = pid
+		}
+		key, err = h.entities.subscribe(owner, s, b)
+		return h, key, err
+	}
+	return h, s.key(), h.subscribe(s, pid, t.decoder(), false)
 }
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.
 func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	h, err := t.mediator(n)
-	if err != nil {
+	if err != nil || who.IsZero() {
 		return err
 	}
-	return h.unsubscribe(who.String(), who.PID(), t.name)
+	switch owner, convert, ok := router.SubscriberOf(h.sys, who.PID()); {
+	case !ok:
+		return h.unsubscribe(who.String(), who.PID(), t.name)
+	case convert == nil:
+		h.entities.unsubscribe(owner, t.name, nil)
+	default:
+		h.entities.unsubscribe(owner, t.name, who.PID())
+	}
+	return nil
 }
 
 // Publish sends a message to the subscribers on all nodes. It returns actor.ErrNotPortable if the message's type
@@ -151,13 +185,15 @@ func (t Topic[M]) Members(n *clusterd.Node) iter.Seq[Member[M]] {
 		if err != nil {
 			return
 		}
-		reachable := h.reachable()
-		for _, s := range h.members(t.name) {
-			ref, err := actor.ParseRef[M](n.System(), s.ref)
-			if err != nil {
+		reachable, listed := h.reachable(), map[subscription]bool{}
+		for s, routee := range h.members(t.name) { // order: none is promised
+			ref, err := actor.ParseRef[M](n.System(), routee)
+			member := subscription{group: s.group, ref: routee} // a moving entity has two subscriptions
+			if err != nil || listed[member] {
 				continue
 			}
-			address := ref.PID().GetAddress()
+			listed[member] = true
+			address := h.nodeOf(s)
 			if !yield(Member[M]{Ref: ref, Node: address, Group: s.group, Reachable: reachable[address]}) {
 				return
 			}
@@ -197,6 +233,10 @@ func (host) Install(n *clusterd.Node) error {
 		return nil // several parts of a program may each have a Host
 	}
 	h := &mediator{node: n, sys: n.System(), tables: all, topics: map[string]*topic{}, subscribers: map[string]*subscriber{}}
+	h.closing, h.entities.mediator = map[string]*gossipstore.Entry{}, h
+	h.ctx, h.cancel = context.WithCancel(context.Background())
+	h.initHandOvers()
+	router.SetSubscriptions(h.sys, &h.entities)
 	h.fanOut = newFanOut(h, throttle.Logger(h.sys.Log()))
 	if h.watcher, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newWatcher(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)

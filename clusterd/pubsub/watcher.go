@@ -92,12 +92,21 @@ func (g *watcher) handleChange(s subscription) {
 	if lastResort {
 		nodes = g.reachable
 	}
-	wanted := h.isReachable(s.ref, nodes) && h.subscribed(s.topic, s.ref)
+	ref, err := actor.ParseRef[any](h.sys, s.ref)
+	if err != nil {
+		return
+	}
+	routee, address := h.routee(s.ref, ref.PID()), ref.PID().Address
+	subscribed := h.subscribed(s.topic, routee)
 	for f := range g.topics[s.topic] { // order: each by itself
 		if f.lastResort != lastResort {
 			f.refresh(h, g.staying, g.reachable)
 		}
-		f.updateOne(s.ref, wanted)
+		if routee == s.ref {
+			f.updateOne(routee, subscribed && nodes[address])
+		} else { // an entity may have another subscription on its next node
+			f.updateOne(routee, subscribed && (g.reachable[address] || f.refs[routee]))
+		}
 	}
 }
 

@@ -74,7 +74,9 @@ func Listen[M any](ctx context.Context, src Source) (iter.Seq2[M, error], error)
 
 func convert[M any](src Source, msg any) (M, error) {
 	if data, ok := msg.([]byte); ok && src.JSON {
-		return decode[M](src.System, data)
+		var m M
+		err := decode(src.System, data, &m)
+		return m, err
 	}
 	m, ok := msg.(M)
 	if !ok {

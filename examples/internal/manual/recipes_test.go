@@ -171,7 +171,7 @@ func (b *board) Started(c *actor.Context[BoardMessage]) error {
 	return Prices.Subscribe(clusterd.NodeOf(c.System()), b.prices)
 }
 
-// Stopped ends the subscription. Otherwise each restart would add another.
+// Stopped releases the adapter, since Started creates another.
 func (b *board) Stopped(*actor.Context[BoardMessage], error) {
 	_ = actor.Stop(context.Background(), b.prices)
 }

@@ -110,16 +110,13 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 			afterStarted = b.entity.restoreAttachments(b.user, isRestart)
 		}
 	}
+	b.entity.resumeSubscriptions()
 	if s, ok := b.user.(actor.Starter[M]); ok {
-		if e := b.entity; e.mayHaveMoved() {
-			id := c.Self().PID().Id
-			e.tokens.arriving.Store(id, e.queue)
-			defer e.tokens.arriving.Delete(id)
-		}
 		if err := s.Started(c); err != nil {
 			return err
 		}
 	}
+	b.entity.confirmSubscriptions(reflect.TypeFor[M]())
 	if afterStarted != nil {
 		afterStarted()
 	}
@@ -177,6 +174,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 		b.saveState()
 	}
 	b.entity.noteIfStranded()
+	b.entity.suspendSubscriptions()
 	if s, ok := b.user.(actor.Stopper[M]); ok {
 		if b.entity.stopping { // this is a final stop, not a restart
 			b.entity.finalizeState()

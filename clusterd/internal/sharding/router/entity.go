@@ -99,6 +99,7 @@ func (e *entity) Close(func(any)) {
 	e.queue.arrival = nil
 	e.setInspector(nil)
 	e.finalizeState()
+	e.closeSubscriptions()
 	e.awaitWorkAfterStop()
 	e.tokens.handleEntityStopped(e)
 }

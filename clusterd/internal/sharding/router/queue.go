@@ -21,27 +21,26 @@ const (
 // queue holds this node's state for one entity: its actor, if it runs here, and the messages that wait to
 // be delivered or forwarded.
 type queue struct {
-	id          string
-	slot        *slot
-	entity      *entity           // nil when idle
-	restored    *shardpb.Entity   // the state to start with
-	inbound     []bufferedMessage // those that need no open route, such as all from other nodes; oldest first
-	local       []bufferedMessage // from local senders; they may have to wait for their route to open
-	parked      *parkedMessages   // nil unless the queue has to wait for a slow stop
-	retry       *startRetry       // nil if the last start succeeded
-	alwaysRuns  *alwaysRunning    // nil if the entity runs on demand
-	gate        shedding.Gate     // owned by the entity's goroutine
-	arrival     *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
-	finish      *finish           // nil unless the entity postpones its stop; owned by its goroutine
-	epoch       uint64            // the slot's epoch when the entity started
-	lastUsed    atomic.Uint32     // when the last message came, by the clock of Tokens
-	inMailbox   atomic.Int32      // messages in the mailbox; counted only with MaxQueue
-	work        atomic.Int32      // running calls of actor.Go by the entity and its descendants
-	holdsDirect atomic.Bool       // see [Router.ContinuesSubscription]
-	state       entityState
-	draining    bool // a goroutine is in [Router.drain]
-	gaveUp      bool // the entity could not start: it waits for a message, or for retryRemembered
-	dropped     bool // the stopping entity's unhandled messages are to be refused
+	id         string
+	slot       *slot
+	entity     *entity           // nil when idle
+	restored   *shardpb.Entity   // the state to start with
+	inbound    []bufferedMessage // those that need no open route, such as all from other nodes; oldest first
+	local      []bufferedMessage // from local senders; they may have to wait for their route to open
+	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
+	retry      *startRetry       // nil if the last start succeeded
+	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
+	gate       shedding.Gate     // owned by the entity's goroutine
+	arrival    *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
+	finish     *finish           // nil unless the entity postpones its stop; owned by its goroutine
+	epoch      uint64            // the slot's epoch when the entity started
+	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
+	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
+	work       atomic.Int32      // running calls of actor.Go by the entity and its descendants
+	state      entityState
+	draining   bool // a goroutine is in [Router.drain]
+	gaveUp     bool // the entity could not start: it waits for a message, or for retryRemembered
+	dropped    bool // the stopping entity's unhandled messages are to be refused
 }
 
 // bufferedMessage is a message in a queue.

@@ -42,7 +42,6 @@ type Tokens struct {
 	allStopped   chan struct{} // signalled when the last entity may have stopped
 	resetting    atomic.Bool   // Reset waits for the entities
 	removedUID   atomic.Uint64 // the incarnation of this node that Reset last ended; 0 = none
-	arriving     sync.Map      // from actor id to *queue, for entities that may have moved here and are starting
 	links        links
 	waits        atomic.Pointer[waits]
 	unordered    atomic.Bool // see [Tokens.TimedOut]

@@ -97,7 +97,7 @@ func TestMovingSubscriberKeepsOrder(t *testing.T) {
 				err := k.Node(3).Close()
 				publisher.Wait()
 				time.Sleep(10 * time.Second)
-				if err != nil || late.Load() > 0 || handled.Load() < entities*published*98/100 {
+				if err != nil || late.Load() > 0 || handled.Load() != entities*published {
 					k.T.Errorf("Close() = %v; %d of %d ticks were handled, %d of them late or twice", err, handled.Load(), entities*published, late.Load())
 				}
 			})
