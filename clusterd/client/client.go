@@ -70,12 +70,14 @@ type Client struct {
 	parting      sync.WaitGroup                      // goroutines that keep former gateways from leaving
 	refused      atomic.Pointer[remote.RefusedError] // why a member does not let this client connect, until one answers
 	lastGateway  atomic.Value                        // the address of the member that has last answered
+	closing      atomic.Bool                         // Close was called
 	superseded   atomic.Bool                         // another program has taken this one's place there; never cleared, or the two would take it in turns
 	inflight     atomic.Pointer[inflight]            // nil unless a ping is under way
 	asking       sync.WaitGroup                      // goroutines that wait for answers to pings
 	subs         *subscriptions
 	decoders     decoders
-	gatewayEpoch atomic.Uint64 // identifies the current gateway in delivery ids
+	gatewayEpoch atomic.Uint64                 // identifies the current gateway in delivery ids
+	former       atomic.Pointer[formerGateway] // nil unless a leaving gateway still serves subscriptions
 	watcher      actor.Ref[any]
 	quit         context.CancelFunc
 	ended        chan struct{}
@@ -225,6 +227,7 @@ const closeLinger = 60 * time.Millisecond
 func (c *Client) Close() error {
 	var err error
 	c.once.Do(func() {
+		c.closing.Store(true)
 		c.quit()
 		<-c.ended
 		time.Sleep(closeLinger)

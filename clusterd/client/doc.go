@@ -41,15 +41,15 @@
 // for the queue to the gateway.
 //
 // If a gateway receives no keepalive ping for 5 s, it cancels the client's subscriptions, and the next
-// ping restores them.
+// ping restores them. That is an interruption too.
 //
 // # Switching gateways
 //
 // If its gateway leaves gracefully, a client switches first. Its messages to each entity and its
 // publications to each topic stay in order, and none is dropped: it holds new ones, up to
 // Transport.QueueBytes, until the earlier ones have arrived. That usually takes a few round trips.
-// A message that the gateway cannot pass on within 2 s may be overtaken, and a gateway that has not
-// confirmed within 4 s counts as silent. Once the gateway has handed off its entities, it stays until the
+// Its subscribers miss nothing either. A gateway that makes no progress for 2 s meanwhile counts as silent.
+// Once the gateway has handed off its entities, it stays until the
 // client has the replies to its asks, for up to 45% of its LeaveTimeout, or less if the leave would fail
 // otherwise. The last gateway of a cluster does not wait.
 //
@@ -57,7 +57,7 @@
 // may then be lost, and those to entities may arrive late. A publication that a later one to its topic has
 // overtaken becomes a dead letter, so subscribers still receive the others in order.
 //
-// In both cases the client's own subscribers may miss messages, which [Listen] does not report. Nodes
+// The client's own subscribers may then miss messages, and [Listen] ends with [ErrInterrupted]. Nodes
 // drop messages that have waited 5 s for an unreachable client. Calls of typed entities are retried
 // through all of these events.
 package client

@@ -30,8 +30,13 @@ func (c *Client) keepAlive(ctx context.Context) {
 	var timer inbox.Timer
 	pingAt := time.Now().Add(pingEvery)
 	for {
+		var takeOverCheck <-chan time.Time
+		if c.former.Load() != nil {
+			takeOverCheck = time.After(retryEvery)
+		}
 		select {
 		case <-ctx.Done():
+			c.releaseFormerGateway(context.Background())
 			if c.subs.maybeRegistered() {
 				c.closeSession(context.Background(), c.gateway.Load().Address, ping{Whole: true, Last: true})
 			}
@@ -41,6 +46,7 @@ func (c *Client) keepAlive(ctx context.Context) {
 			c.subs.retry()
 			c.findQuorum(ctx)
 		case <-c.subs.wakeup:
+		case <-takeOverCheck:
 		}
 		if err := c.sendPing(ctx); err != nil && ctx.Err() == nil {
 			c.failOver(err)
@@ -77,7 +83,7 @@ func (c *Client) moveSubscriptions(ctx context.Context, former string, closing p
 	c.closeSession(ctx, former, closing)
 	c.ignoreFormerGateways()
 	c.candidates = nil
-	c.subs.reset()
+	c.subs.reset(false)
 	c.subs.wake() // the next one may be leaving too, and waits only for clients that it knows
 }
 
@@ -99,7 +105,12 @@ func (c *Client) failOver(why error) {
 }
 
 // ignoreFormerGateways drops what is published through them. They may not know of the switch yet.
-func (c *Client) ignoreFormerGateways() { c.gatewayEpoch.Store(rand.Uint64()) }
+func (c *Client) ignoreFormerGateways() {
+	c.gatewayEpoch.Store(rand.Uint64())
+	if former := c.former.Swap(nil); former != nil {
+		former.release()
+	}
+}
 
 // abandonGateway switches to another member without waiting for the messages in transit.
 func (c *Client) abandonGateway(next string) {
@@ -114,9 +125,17 @@ func (c *Client) setGateway(member *pa.PID) {
 // sendPing sends the gateway the subscription changes, and learns the other gateways from its reply.
 func (c *Client) sendPing(ctx context.Context) error {
 	at, hello := c.gateway.Load().Address, c.subs.nextPing()
+	former := c.former.Load()
+	if former != nil {
+		hello.From, hello.FromEpoch, hello.Switching = former.address, former.epoch, true // this gateway may be leaving too
+	}
 	answer, err := c.roundTrip(ctx, at, hello)
-	if err != nil || answer.Lost {
-		c.subs.reset()
+	lost := err != nil || answer.Lost || answer.Missed
+	if lost && former != nil {
+		c.ignoreFormerGateways()
+	}
+	if lost && !c.closing.Load() {
+		c.subs.reset(false)
 	}
 	refused := c.refused.Load()
 	switch {
@@ -131,12 +150,15 @@ func (c *Client) sendPing(ctx context.Context) error {
 	c.updateCandidates(answer)
 	c.lastGateway.Store(at)
 	c.fallbacks = answer.Nodes
-	if !answer.Lost {
+	if !lost {
 		c.subs.handleReply(hello, answer.Refused)
+	}
+	if !answer.TakingOver && !c.subs.hasMoving() {
+		c.releaseFormerGateway(ctx)
 	}
 	if answer.stays() {
 		c.leavingGateways = nil
-	} else {
+	} else if c.former.Load() == nil {
 		c.avoidLeavingGateway(ctx, answer)
 	}
 	c.subs.wakeIfPending()

@@ -42,6 +42,11 @@ type (
 		Whole bool           `json:"whole,omitempty"` // it shall forget all others
 		Last  bool           `json:"last,omitempty"`  // the client sends nothing more here
 
+		// Moved lists the places in Add that continue subscriptions at the gateway From, under the epoch FromEpoch.
+		Moved     []int  `json:"moved,omitempty"`
+		From      string `json:"from,omitempty"`
+		FromEpoch string `json:"fromEpoch,omitempty"`
+
 		Switching bool `json:"switching,omitempty"` // the client still needs this leaving gateway
 	}
 	subscription struct {
@@ -59,6 +64,10 @@ type (
 		Lost    bool           `json:"lost,omitempty"`    // nothing was done: the client is to tell all
 		Apart   bool           `json:"apart,omitempty"`   // this node is in touch with no quorum
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
+
+		CanTakeOver bool `json:"canTakeOver,omitempty"` // this gateway understands ping.Moved
+		TakingOver  bool `json:"takingOver,omitempty"`  // some moved subscriptions still depend on the former gateway
+		Missed      bool `json:"missed,omitempty"`      // one of them has ended instead
 
 		// Both are always true. A client of release 510fe830 sends "confirm" and "flush" only if they are,
 		// and this one refuses a gateway without CanFlush as too old.
@@ -105,11 +114,12 @@ type gateway struct {
 // session is what a gateway keeps of a client.
 type session struct {
 	lastPingAt   time.Time
-	expiry       *time.Timer                     // ends it
-	awaitedUntil time.Time                       // a leave waits for the client until then
-	closed       bool                            // the latest ping was the last one
-	proxies      map[subscription]actor.Ref[any] // actors that pass on what is published
-	resuming     bool                            // the client is sending the subscriptions that it had before
+	expiry       *time.Timer             // ends it
+	awaitedUntil time.Time               // a leave waits for the client until then
+	closed       bool                    // the latest ping was the last one
+	takingOver   []*proxy                // those that continue subscriptions at another gateway, until they have taken over
+	proxies      map[subscription]*proxy // actors that pass on what is published
+	resuming     bool                    // the client is sending the subscriptions that it had before
 }
 
 // receive takes a message of a client.
@@ -151,7 +161,7 @@ func (g *gateway) publish(topic string, msg any) error {
 // handlePing applies a client's ping and returns the encoded reply.
 func (g *gateway) handlePing(client string, text []byte) []byte {
 	var hello ping
-	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true, CanFlush: true}
+	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true, CanFlush: true, CanTakeOver: true}
 	if answer.Apart {
 		answer.Beyond = g.gateways(false)
 	}
@@ -159,6 +169,7 @@ func (g *gateway) handlePing(client string, text []byte) []byte {
 		answer.Error = err.Error()
 	} else {
 		answer.Refused, answer.Lost = g.subscribe(client, hello)
+		answer.TakingOver, answer.Missed = g.checkTakeOvers(client)
 		g.noteSwitch(client, hello, len(answer.Nodes) == 0)
 	}
 	b, err := json.Marshal(answer)
@@ -192,7 +203,7 @@ func (g *gateway) subscribe(client string, hello ping) (refused map[int]string, 
 	defer g.mu.Unlock()
 	who := g.clients[client]
 	if who == nil {
-		who = &session{proxies: map[subscription]actor.Ref[any]{}, expiry: time.AfterFunc(sessionTimeout, func() { g.expireSession(client) })}
+		who = &session{proxies: map[subscription]*proxy{}, expiry: time.AfterFunc(sessionTimeout, func() { g.expireSession(client) })}
 		g.clients[client] = who
 	}
 	who.lastPingAt = time.Now()
@@ -228,8 +239,9 @@ func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]
 		}
 	}
 	for _, s := range drop {
-		if proxy, ok := who.proxies[s]; ok {
-			g.node.System().Proto().Root.Stop(proxy.PID()) // its subscription ends with it
+		if dropped, ok := who.proxies[s]; ok {
+			dropped.stop()
+			who.takingOver = slices.DeleteFunc(who.takingOver, func(p *proxy) bool { return p == dropped })
 			delete(who.proxies, s)
 		}
 	}
@@ -238,7 +250,7 @@ func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]
 		if _, ok := who.proxies[s]; ok {
 			continue
 		}
-		if err := g.startProxy(client, who, s); err != nil {
+		if err := g.addProxy(client, who, s, hello, slices.Contains(hello.Moved, i)); err != nil {
 			refused[i] = err.Error()
 		}
 	}
@@ -248,22 +260,41 @@ func (g *gateway) applyChanges(client string, who *session, hello ping) map[int]
 	return refused
 }
 
-// startProxy starts an actor that subscribes for one of a client.
-func (g *gateway) startProxy(client string, who *session, s subscription) error {
-	sys := g.node.System()
-	proxy, err := spawnProxy(sys, &pa.PID{Address: client, Id: s.Actor})
+// addProxy subscribes for an actor of a client.
+func (g *gateway) addProxy(client string, who *session, s subscription, hello ping, moved bool) error {
+	mediator, ok := topics.MediatorOf(g.node)
+	if !ok {
+		return pubsub.ErrNotInstalled
+	}
+	request := topics.Subscription{Topic: s.Topic, Group: s.Group, Name: outletName(client, s), Resumed: who.resuming}
+	if moved {
+		former := s
+		former.Actor = withEpoch(s.Actor, hello.FromEpoch)
+		request.FormerNode, request.FormerName = hello.From, outletName(client, former)
+	}
+	p, err := startProxy(g.node.System(), mediator, &pa.PID{Address: client, Id: s.Actor}, request)
 	if err != nil {
 		return err
 	}
-	if r, ok := topics.MediatorOf(g.node); ok && who.resuming && s.Group == "" { // a group gets only one copy
-		err = r.Resume(s.Topic, proxy)
-	} else {
-		err = pubsub.NewTopic[any](s.Topic).Subscribe(g.node, proxy, pubsub.InGroup(s.Group))
+	who.proxies[s] = p
+	if moved {
+		who.takingOver = append(who.takingOver, p)
 	}
-	if err != nil {
-		sys.Proto().Root.Stop(proxy.PID())
-		return err
-	}
-	who.proxies[s] = proxy
 	return nil
+}
+
+// checkTakeOvers reports whether some of a client's moved subscriptions are pending, and whether one has failed.
+func (g *gateway) checkTakeOvers(client string) (pending, missed bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	who := g.clients[client]
+	if who == nil {
+		return false, false
+	}
+	who.takingOver = slices.DeleteFunc(who.takingOver, func(p *proxy) bool {
+		done, failed := p.outlet.TakeOver()
+		missed = missed || failed
+		return done && !failed // the reply may be lost
+	})
+	return len(who.takingOver) > 0, missed
 }

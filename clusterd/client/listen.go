@@ -19,37 +19,45 @@ const confirmTimeout = 5 * time.Second
 
 var errNotSubscribed = errors.New("client: the gateway does not have this subscription")
 
-// Listen is [pubsub.Topic.Listen] for a client. When the client is closed, the last error matches
-// actor.ErrStopped. The subscription survives a change of gateway, but messages published during
-// the change may be lost.
+// ErrInterrupted ends a loop over [Listen] that may have missed publications, because the client has lost its gateway.
+// The loop receives the buffered messages first. Call Listen again, and then reload the current state.
+var ErrInterrupted = errors.New("client: the subscription was interrupted, and may have missed publications")
+
+// Listen is [pubsub.Topic.Listen] for a client. The subscription continues without a gap if the gateway leaves
+// gracefully. If that crashes, stalls or loses its quorum, the last error is [ErrInterrupted]. When the client is
+// closed, it matches actor.ErrStopped.
 func Listen[M any](ctx context.Context, c *Client, t pubsub.Topic[M], opts ...pubsub.Option) (iter.Seq2[M, error], error) {
+	var interrupted context.Context
 	return topics.Listen[M](ctx, topics.Source{
 		System:  c.sys,
 		JSON:    isJSON(t),
 		Stopped: errClosed,
-		Subscribe: func(who actor.Ref[any]) error {
-			return c.subscribeConfirmed(ctx, pubsub.NewTopic[any](t.Name()), who, opts)
+		Subscribe: func(who actor.Ref[any]) (err error) {
+			interrupted, err = c.subscribeConfirmed(ctx, subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}, who.PID())
+			return err
 		},
+		Interrupted: func() context.Context { return interrupted },
 	})
 }
 
 // subscribeConfirmed subscribes an actor and waits until all members know. It starts over if the
-// confirmation fails, because the gateway may have changed.
-func (c *Client) subscribeConfirmed(ctx context.Context, t pubsub.Topic[any], who actor.Ref[any], opts []pubsub.Option) error {
-	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...), Actor: who.PID().GetId()}
+// confirmation fails, because the gateway may have changed. The result ends at the next gap.
+func (c *Client) subscribeConfirmed(ctx context.Context, s subscription, who *pa.PID) (interrupted context.Context, err error) {
+	s.Actor = who.GetId()
+	if err := c.subscribe(ctx, s, who); err != nil {
+		return nil, err
+	}
 	for {
-		if err := Subscribe(ctx, c, t, who, opts...); err != nil {
-			return err
-		}
-		if c.confirm(ctx, s) == nil {
-			return nil
+		interrupted, wanted, err := c.subs.status(s)
+		if !wanted || err != nil || c.confirm(ctx, s) == nil && interrupted.Err() == nil {
+			return interrupted, err
 		}
 		select {
 		case <-time.After(retryEvery):
 		case <-ctx.Done():
-			return context.Cause(ctx)
+			return nil, context.Cause(ctx)
 		case <-c.ended:
-			return errClosed
+			return nil, errClosed
 		}
 	}
 }
@@ -86,16 +94,16 @@ func (g *gateway) confirm(client string, request []byte) error {
 	if err := json.Unmarshal(request, &s); err != nil {
 		return err
 	}
-	var proxy actor.Ref[any]
+	var p *proxy
 	g.mu.Lock()
 	if session := g.clients[client]; session != nil {
-		proxy = session.proxies[s]
+		p = session.proxies[s]
 	}
 	g.mu.Unlock()
-	if proxy.IsZero() {
+	if p == nil {
 		return errNotSubscribed
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), confirmTimeout)
 	defer cancel()
-	return topics.Confirm(ctx, g.node, topics.Key(s.Topic, s.Group, proxy.String()))
+	return topics.Confirm(ctx, g.node, p.outlet.Key())
 }

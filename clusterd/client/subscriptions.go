@@ -1,6 +1,7 @@
 package client
 
 import (
+	"context"
 	"errors"
 	"maps"
 	"slices"
@@ -21,10 +22,14 @@ type subscriptions struct {
 	refused    map[*subscriptionState]bool                // by a gateway that took another one's place
 	registered int                                        // how many the gateway has
 	fullSync   bool                                       // the gateway's set is unknown, so the next ping replaces it
+	gap        context.Context                            // ends when publications may have been missed, and is then replaced
+	reportGap  context.CancelCauseFunc
 }
 
 func newSubscriptions() *subscriptions {
+	gap, reportGap := context.WithCancelCause(context.Background())
 	return &subscriptions{
+		gap: gap, reportGap: reportGap,
 		wakeup: make(chan struct{}, 1), fullSync: true,
 		all: map[string]map[string][]*subscriptionState{}, process: map[string]pa.Process{}, pending: map[*subscriptionState]bool{}, refused: map[*subscriptionState]bool{},
 	}
@@ -35,6 +40,7 @@ type subscriptionState struct {
 	subscription
 	wanted     bool
 	registered bool         // by the gateway
+	moves      bool         // it is registered by the former gateway only
 	inflight   bool         // a ping with it is under way
 	refused    error        // why the gateway does not take it
 	waiters    []chan error // of the calls that wait for the gateway
@@ -75,6 +81,17 @@ func (l *subscriptions) find(s subscription) *subscriptionState {
 		}
 	}
 	return nil
+}
+
+// status returns a context that ends at the next gap, whether the client still wants a subscription, and why the
+// gateway has refused it.
+func (l *subscriptions) status(s subscription) (gap context.Context, wanted bool, refused error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if w := l.find(s); w != nil {
+		wanted, refused = w.wanted, w.refused
+	}
+	return l.gap, wanted, refused
 }
 
 // ofActor returns all that an actor has.
@@ -184,6 +201,9 @@ func (l *subscriptions) nextPing() ping {
 		}
 		w.inflight = true
 		if w.wanted {
+			if w.moves {
+				g.Moved = append(g.Moved, len(g.Add))
+			}
 			g.Add = append(g.Add, w.subscription)
 		} else {
 			g.Drop = append(g.Drop, w.subscription)
@@ -202,11 +222,14 @@ func (l *subscriptions) handleReply(g ping, refused map[int]string) {
 		w := l.find(s)
 		if why, ok := refused[i]; ok {
 			w.refused = errors.New("client: " + why)
+			if w.moves {
+				l.interrupt()
+			}
 		} else {
 			w.registered = true
 			l.registered++
 		}
-		w.inflight = false
+		w.inflight, w.moves = false, false
 		l.reconcile(w)
 	}
 	for _, s := range g.Drop {
@@ -217,17 +240,40 @@ func (l *subscriptions) handleReply(g ping, refused map[int]string) {
 	}
 }
 
-// reset makes the next ping a full sync, because the gateway has changed or its state is unknown.
-func (l *subscriptions) reset() {
+// reset makes the next ping a full sync, because the gateway has changed or its state is unknown. If moves is set,
+// the new gateway takes over from the former one. Otherwise there is a gap.
+func (l *subscriptions) reset(moves bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.fullSync, l.registered = true, 0
 	for actor := range l.all { // order: each by itself
 		for _, w := range l.ofActor(actor) {
+			w.moves = moves && w.registered
 			w.inflight, w.registered, w.refused = false, false, nil
 			l.reconcile(w)
 		}
 	}
+	if !moves {
+		l.interrupt()
+	}
+}
+
+// interrupt ends the loops over Listen. Callers hold the lock.
+func (l *subscriptions) interrupt() {
+	l.reportGap(ErrInterrupted)
+	l.gap, l.reportGap = context.WithCancelCause(context.Background())
+}
+
+// hasMoving reports whether a subscription has yet to reach the new gateway.
+func (l *subscriptions) hasMoving() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for w := range l.pending { // order: any match will do
+		if w.moves {
+			return true
+		}
+	}
+	return false
 }
 
 // retry has the gateway asked again for what it refused.

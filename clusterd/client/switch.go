@@ -2,8 +2,11 @@ package client
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"sync"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -15,12 +18,16 @@ import (
 
 // This file has both sides of the switch away from a leaving gateway; see protocol.md.
 
-const (
-	// switchTimeout limits how long messages are held. It covers the barriers of client and gateway.
-	switchTimeout = 2 * barrier.Timeout
-	// switchGrace is how long a leaving gateway waits for the next sign that a client is switching.
-	switchGrace = 2 * pingEvery
-)
+// switchGrace is how long a leaving gateway waits for the next sign that a client is switching.
+const switchGrace = 2 * pingEvery
+
+// formerGateway is a leaving gateway from which the current one is taking over the subscriptions.
+type formerGateway struct {
+	address string // as the cluster knows it
+	epoch   string // in its delivery ids
+	dialed  string // the address that the client uses
+	release func() // lets it leave
+}
 
 // Pings that change no subscription; see noChange.
 var (
@@ -43,13 +50,30 @@ func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
 	if answer.Apart { // it may be joining, and then holds publications for longer than its barrier waits
 		c.stamp.Failovers++
 	}
-	c.reroute(ctx, others)
-	c.moveSubscriptions(ctx, before, ping{Whole: true})
+	subscriptions, release := context.WithCancel(keep)
+	if c.reroute(ctx, others) && answer.CanTakeOver && !answer.Apart && c.subs.maybeRegistered() {
+		c.former.Store(&formerGateway{answer.Self, strconv.FormatUint(c.gatewayEpoch.Load(), 36), before, release})
+		c.gatewayEpoch.Store(rand.Uint64())
+		c.subs.reset(true)
+		c.subs.wake()
+	} else {
+		c.moveSubscriptions(ctx, before, ping{Whole: true})
+		release()
+	}
 	replied := c.trackAsks(before)
 	c.parting.Go(func() {
 		defer letGo()
+		<-subscriptions.Done()
 		inbox.Poll(keep, replied)
 	})
+}
+
+// releaseFormerGateway ends the session at the former gateway, if there is one.
+func (c *Client) releaseFormerGateway(ctx context.Context) {
+	if former := c.former.Swap(nil); former != nil {
+		c.closeSession(ctx, former.dialed, ping{Whole: true})
+		former.release()
+	}
 }
 
 // keepFromLeaving asks a leaving gateway to stay until ctx ends.
@@ -64,30 +88,34 @@ func (c *Client) keepFromLeaving(ctx context.Context, at string) {
 	c.startPing(at, lastPing)
 }
 
-// reroute sends messages through one of the other gateways, once all earlier ones have arrived.
-func (c *Client) reroute(ctx context.Context, others []string) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), switchTimeout) // Close must not reorder them
+// reroute sends messages through one of the other gateways, once all earlier ones have arrived. It reports
+// whether that gateway can take over the subscriptions.
+func (c *Client) reroute(ctx context.Context, others []string) (takesOver bool) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxReplyWait) // Close must not reorder them
 	defer cancel()
-	next := make(chan string)
-	go func() { next <- c.chooseGateway(ctx, others) }()
+	var next string
+	var choice sync.WaitGroup
+	choice.Go(func() { next, takesOver = c.chooseGateway(ctx, others) })
 	c.hold.begin(ctx)
 	defer c.hold.release(c.sendNow)
-	barrier.Wait(ctx, c.sys)
-	gateway := actor.RefOf[actor.ProtocolBytes](c.sys, viaGateway(c.gateway.Load().PID, "flush", ""))
-	if _, err := actor.Ask[[]byte](ctx, gateway.With(actor.ProtocolBytes{})); err != nil {
+	err := barrier.Wait(ctx, c.sys)
+	if err = errors.Join(err, barrier.Ask(ctx, c.sys, viaGateway(c.gateway.Load().PID, "flush", ""), nil)); err != nil {
 		c.stamp.Failovers++
 	}
-	c.setGateway(&pa.PID{Address: <-next})
+	choice.Wait()
+	c.setGateway(&pa.PID{Address: next})
+	return takesOver && err == nil
 }
 
 // chooseGateway returns a random gateway that replies and is not leaving too, or else any.
-func (c *Client) chooseGateway(ctx context.Context, others []string) string {
+func (c *Client) chooseGateway(ctx context.Context, others []string) (address string, takesOver bool) {
 	for _, i := range rand.Perm(len(others)) {
-		if answer, err := c.roundTrip(ctx, others[i], ping{}); err == nil && answer.stays() {
-			return others[i]
+		answer, err := c.roundTrip(ctx, others[i], ping{})
+		if err == nil && answer.stays() {
+			return others[i], answer.CanTakeOver
 		}
 	}
-	return others[rand.IntN(len(others))]
+	return others[rand.IntN(len(others))], false
 }
 
 // askTracker is package actor's process of pending asks.

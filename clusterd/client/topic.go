@@ -33,28 +33,35 @@ func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
 }
 
 // Subscribe subscribes an actor of the client's system to a topic until the actor stops or
-// [Unsubscribe] is called. It returns once a gateway has accepted or refused the subscription. If
+// [Unsubscribe] is called. It returns once all members know the subscription, or a gateway has refused it. If
 // ctx is done first, the subscription stays registered and takes effect when a gateway becomes
-// available.
+// available. It continues through all changes of gateway, but misses publications where [Listen] would end
+// with [ErrInterrupted].
 func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who actor.Ref[M], opts ...pubsub.Option) error {
-	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...), Actor: who.PID().GetId()}
+	s := subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}
+	if isJSON(t) {
+		s.decoder = c.decoders.register(topics.JSON[M]())
+	}
+	_, err := c.subscribeConfirmed(ctx, s, who.PID())
+	return err
+}
+
+// subscribe returns once a gateway has accepted or refused a subscription.
+func (c *Client) subscribe(ctx context.Context, s subscription, who *pa.PID) error {
 	if err := topicname.Check(s.Topic, s.Group); err != nil { // a ping may not be able to carry it
 		return fmt.Errorf("client: %w", err)
 	}
-	if who.PID().GetAddress() != c.sys.Address() {
-		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, who)
+	if who.GetAddress() != c.sys.Address() {
+		return fmt.Errorf("client: %w: %s", pubsub.ErrNotLocal, actor.RefOf[any](c.sys, who))
 	}
 	select {
 	case <-c.ended: // what the gateway once had would count as confirmed
 		return errClosed
 	default:
 	}
-	if isJSON(t) {
-		s.decoder = c.decoders.register(topics.JSON[M]())
-	}
-	process := inbox.ProcessOf(c.sys.Proto(), who.PID())
+	process := inbox.ProcessOf(c.sys.Proto(), who)
 	result := c.subs.add(s, process)
-	c.watcher.Tell(subscriber{who.PID(), process})
+	c.watcher.Tell(subscriber{who, process})
 	return c.wait(ctx, result)
 }
 
@@ -76,13 +83,21 @@ func (c *Client) withDeliveryIDs(all []subscription) []subscription {
 	return all
 }
 
-// deliver passes on what is published, unless it comes through a former gateway: an actor would
-// get it twice.
+// withEpoch returns a delivery id with another epoch.
+func withEpoch(id, epoch string) string {
+	rest := strings.TrimPrefix(id, deliveryPrefix)
+	return deliveryPrefix + epoch + rest[max(strings.IndexAny(rest, "./"), 0):]
+}
+
+// deliver passes on what is published, unless it comes through a gateway that the client has abandoned: an
+// actor would get it twice.
 func (c *Client) deliver(to *pa.PID, msg any) {
 	route, id, _ := strings.Cut(strings.TrimPrefix(to.Id, deliveryPrefix), "/")
 	epoch, decoder, _ := strings.Cut(route, ".")
 	if epoch != strconv.FormatUint(c.gatewayEpoch.Load(), 36) {
-		return
+		if former := c.former.Load(); former == nil || epoch != former.epoch {
+			return
+		}
 	}
 	who := &pa.PID{Address: c.sys.Address(), Id: id}
 	m, header := topics.Unwrap(msg)

@@ -113,6 +113,10 @@ func (h *mediator) takeOver(o *outlet, former *pa.PID) {
 	}
 	if from == 0 {
 		o.missed.Store(true)
+		if o.endsIfMissed {
+			o.Close()
+			return
+		}
 		from = h.marks.issue(nil)
 	}
 	if o.group == "" {

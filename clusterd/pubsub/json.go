@@ -64,9 +64,6 @@ func (h *mediator) tell(to *pa.PID, l local, name string, p *payload) {
 		d, _ := h.decoders.Load(decoderKey{name, to.Id})
 		decoder, _ = d.(topics.Decoder)
 	}
-	if p.precedes(l.from) {
-		return
-	}
 	if m, ok := h.admit(to, l.backlog, decoder, name, p); ok {
 		h.sys.Proto().Root.Send(to, topics.Wrap(m, p.header)) // each receiver owns its headers
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
@@ -99,9 +98,8 @@ type group struct {
 
 // local is a subscription on this node.
 type local struct {
-	outlet  *outlet // nil for an actor, which has the other fields
+	outlet  *outlet // nil for an actor, which has the backlog
 	backlog *backlog
-	from    mark
 }
 
 // recipients are the targets of a broadcast: the local subscribers and the mediators of other nodes.
@@ -133,13 +131,10 @@ func mediatorPID(address, hops, group, topic string) *pa.PID {
 	return &pa.PID{Address: address, Id: prefix + hops + "/" + url.PathEscape(group) + "/" + topic + "/"}
 }
 
-func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder, resumed bool) error {
+func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder) error {
 	h.subscribeMu.Lock()
 	defer h.subscribeMu.Unlock()
 	rows := []gossipstore.Write{{Table: table, Key: s.key(), Owned: true}}
-	if resumed {
-		rows[0].Value = h.marks.issue(nil).String()
-	}
 	known, now := h.subscribers[s.ref], inbox.ProcessOf(h.sys.Proto(), who)
 	switch {
 	case known == nil:
@@ -169,16 +164,6 @@ func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder
 		h.sys.SetExposed(who.Id, true) // for routers on other nodes
 	}
 	return nil
-}
-
-var _ topics.Mediator = (*mediator)(nil)
-
-// Resume implements topics.Mediator.
-func (h *mediator) Resume(topic string, who actor.Ref[any]) error {
-	if err := topicname.Check(topic, ""); err != nil {
-		return err
-	}
-	return h.subscribe(subscription{topic: topic, ref: who.String()}, who.PID(), nil, true)
 }
 
 func (h *mediator) unsubscribe(ref string, who *pa.PID, topic string) error {
@@ -275,7 +260,7 @@ func (h *mediator) applyRow(t *topic, s subscription, who *pa.PID, row *gossipst
 		t.change(s, who, present, h.sys.Address())
 		h.total += len(t.all) - before
 		if present && isLocal {
-			t.groups[s.group].locals[who.Id] = local{h.outletAt(who), &backlog{mailboxLen: h.sys.MailboxLen(who)}, m}
+			t.groups[s.group].locals[who.Id] = local{h.outletAt(who), &backlog{mailboxLen: h.sys.MailboxLen(who)}}
 		}
 	}
 	if row != nil && !closing {

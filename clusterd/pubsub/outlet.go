@@ -35,6 +35,8 @@ type outlet struct {
 	ready       chan struct{} // closed once it has taken over
 	missed      atomic.Bool   // the takeover has failed
 
+	endsIfMissed bool // its receiver may still get publications from the former outlet then
+
 	closed, releasing bool // under subscribeMu
 
 	holds     atomic.Bool // cleared under mu

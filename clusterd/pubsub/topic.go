@@ -114,7 +114,7 @@ func (t Topic[M]) subscribe(n *clusterd.Node, who actor.Ref[M], opts []Option) (
 		key, err = h.entities.subscribe(owner, s, b)
 		return h, key, err
 	}
-	return h, s.key(), h.subscribe(s, pid, t.decoder(), false)
+	return h, s.key(), h.subscribe(s, pid, t.decoder())
 }
 
 // Unsubscribe ends all subscriptions that an actor has to the topic.

@@ -31,6 +31,8 @@ type Source struct {
 	Stopped error // reported when System closes
 	// Subscribe subscribes the actor until it stops, and waits for confirmation.
 	Subscribe func(actor.Ref[any]) error
+	// Interrupted is called after Subscribe. The loop ends with the cause of its result. It may be nil.
+	Interrupted func() context.Context
 }
 
 // Listen subscribes to src and returns its messages; see pubsub.Topic.Listen.
@@ -49,6 +51,11 @@ func Listen[M any](ctx context.Context, src Source) (iter.Seq2[M, error], error)
 	if err := src.Subscribe(ref); err != nil {
 		end(err)
 		return nil, err
+	}
+	if src.Interrupted != nil {
+		interrupted := src.Interrupted()
+		stop := context.AfterFunc(interrupted, func() { end(context.Cause(interrupted)) })
+		context.AfterFunc(life, func() { stop() })
 	}
 	return func(yield func(M, error) bool) {
 		defer end(errFinished)

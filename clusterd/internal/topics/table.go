@@ -8,7 +8,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/actor"
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
@@ -22,12 +23,35 @@ func Key(topic, group, ref string) string { return topic + "\x00" + group + "\x0
 
 // Mediator is the part of a node's publish-subscribe service that only gateways use.
 type Mediator interface {
-	// Resume subscribes a local actor in place of a subscriber on another node. The actor receives
-	// nothing that was published before the call.
-	Resume(topic string, who actor.Ref[any]) error
+	// Open subscribes for an actor of a client. It does not wait.
+	Open(Subscription) (Outlet, error)
 	// Relay publishes a client's message. It leaves the fan-out to the topic's queue, so the reader of
 	// a connection may call it.
 	Relay(topic string, msg any) error
+}
+
+// Subscription describes a subscription that can continue on another node.
+type Subscription struct {
+	Topic, Group string
+	Name         string                // unique on this node; it has no slash
+	To           *pa.PID               // receives the publications
+	Drain        func(context.Context) // waits until the publications that To has received have reached the client
+
+	// FormerNode and FormerName identify a subscription that this one continues without a gap, if any.
+	FormerNode, FormerName string
+	// Resumed excludes what was published earlier, which the client may have received through another node.
+	Resumed bool
+}
+
+// Outlet is an open [Subscription]. It is safe for concurrent use.
+type Outlet interface {
+	// Key returns its key in [Table].
+	Key() string
+	// TakeOver reports whether it has finished taking over from the former subscription. If that has failed,
+	// it is closed.
+	TakeOver() (done, failed bool)
+	// Close ends it.
+	Close()
 }
 
 // MediatorOf returns n's Mediator, or false if n does not host topics.
