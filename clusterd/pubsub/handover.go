@@ -89,7 +89,7 @@ func (h *mediator) probeMembers() {
 		if refused[i] = known && !capable; !known {
 			asks.Go(func() {
 				err := barrier.Ask(h.ctx, h.sys, pa.NewPID(peer.Address, probeID), nil)
-				refused[i] = err != nil && !errors.Is(err, barrier.ErrStalled) && !errors.Is(err, actor.ErrNodeRemoved)
+				refused[i] = errors.Is(err, actor.ErrNoActor)
 			})
 		}
 	}

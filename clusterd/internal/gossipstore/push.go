@@ -292,6 +292,9 @@ func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level 
 	if m.join.ready {
 		m.push.add(e) // its batch may already have been sent, without this wait
 	}
+	if e.Owned && m.push.waits.Len() == 0 { // a loop of subscriptions is paced by its round trips
+		m.push.nextBatchAt = atOnce
+	}
 	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
 	m.push.addWait(w)
 	m.maybeComplete(w)

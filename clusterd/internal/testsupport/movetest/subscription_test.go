@@ -172,10 +172,10 @@ func TestMovingSubscribersShareEachMessage(t *testing.T) {
 				send := func(i int) error { return publishQuote(quotes)(from, i) }
 				switch via {
 				case "router":
-					router, err := pubsub.Router(from, "", quotes, actor.RoundRobin[note]())
+					router, err := pubsub.Router(from, "", quotes, actor.RoundRobin[note])
 					send = func(i int) error { router.Tell(note{Op: "quote", N: i}); return err }
 				case "router and adapter":
-					router, err := pubsub.Router(from, "", rawQuotes, actor.RoundRobin[int]())
+					router, err := pubsub.Router(from, "", rawQuotes, actor.RoundRobin[int])
 					send = func(i int) error { router.Tell(i); return err }
 				}
 				sent, got := sendDuring(k, send, func() { joinAndLeave(k, kind, ids) }), 0
