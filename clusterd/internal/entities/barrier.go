@@ -10,7 +10,8 @@ import (
 // callbackTimeout bounds the wait for a run's last callbacks, which a slow behavior can hold up.
 const callbackTimeout = time.Second
 
-// BarrierTimeout is the longest that [Runtime.AwaitBarrier] blocks.
+// BarrierTimeout is the longest that [Runtime.AwaitBarrier] blocks, unless a slow peer is making progress. A Raft
+// transfer that outlasts it is repeated, and waits for the same barrier.
 const BarrierTimeout = callbackTimeout + barrier.Timeout
 
 // catchUp asks a shard actor to apply the backend's updates, and then to close the channel.
