@@ -33,22 +33,28 @@ func Listen[M any](ctx context.Context, c *Client, t pubsub.Topic[M], opts ...pu
 		JSON:    isJSON(t),
 		Stopped: errClosed,
 		Subscribe: func(who actor.Ref[any]) (err error) {
-			interrupted, err = c.subscribeConfirmed(ctx, subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}, who.PID())
+			interrupted, err = c.subscribeConfirmed(ctx, confirmation{subscription: subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}}, who.PID())
 			return err
 		},
 		Interrupted: func() context.Context { return interrupted },
 	})
 }
 
+// confirmation is the request to reply once all members know a subscription.
+type confirmation struct {
+	subscription
+	Brief bool `json:"brief,omitempty"` // wait like pubsub.Topic.Subscribe, rather than like Listen
+}
+
 // subscribeConfirmed subscribes an actor and waits until all members know. It starts over if the
 // confirmation fails, because the gateway may have changed. The result ends at the next gap.
-func (c *Client) subscribeConfirmed(ctx context.Context, s subscription, who *pa.PID) (interrupted context.Context, err error) {
+func (c *Client) subscribeConfirmed(ctx context.Context, s confirmation, who *pa.PID) (interrupted context.Context, err error) {
 	s.Actor = who.GetId()
-	if err := c.subscribe(ctx, s, who); err != nil {
+	if err := c.subscribe(ctx, s.subscription, who); err != nil {
 		return nil, err
 	}
 	for {
-		interrupted, wanted, err := c.subs.status(s)
+		interrupted, wanted, err := c.subs.status(s.subscription)
 		if !wanted || err != nil || c.confirm(ctx, s) == nil && interrupted.Err() == nil {
 			return interrupted, err
 		}
@@ -64,9 +70,10 @@ func (c *Client) subscribeConfirmed(ctx context.Context, s subscription, who *pa
 
 // confirm asks the gateway to reply once all members know s. It is separate from the ping, whose
 // reply must not wait for other members.
-func (c *Client) confirm(ctx context.Context, s subscription) error {
+func (c *Client) confirm(ctx context.Context, s confirmation) error {
 	epoch := c.gatewayEpoch.Load()
-	request, err := json.Marshal(c.withDeliveryIDs([]subscription{s})[0])
+	s.subscription = c.withDeliveryIDs([]subscription{s.subscription})[0]
+	request, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
@@ -90,18 +97,22 @@ func (g *gateway) handleConfirm(sender *pa.PID, request []byte) {
 }
 
 func (g *gateway) confirm(client string, request []byte) error {
-	var s subscription
+	var s confirmation
 	if err := json.Unmarshal(request, &s); err != nil {
 		return err
 	}
 	var p *proxy
 	g.mu.Lock()
 	if session := g.clients[client]; session != nil {
-		p = session.proxies[s]
+		p = session.proxies[s.subscription]
 	}
 	g.mu.Unlock()
 	if p == nil {
 		return errNotSubscribed
+	}
+	if s.Brief {
+		p.outlet.Confirm()
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), confirmTimeout)
 	defer cancel()

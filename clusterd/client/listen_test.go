@@ -149,7 +149,7 @@ func TestListenWhenTheNodeCrashes(t *testing.T) {
 		time.AfterFunc(100*time.Millisecond, func() { e.Kill(1) }) // during the confirmation
 		during := mustListen(ctx, e, parcels)
 		client.Publish(e.client, parcels, parcel{"tea", 2})
-		wantFirst(e, before, parcel{"tea", 2}, nil)
+		wantFirst(e, before, parcel{}, client.ErrInterrupted)
 		wantFirst(e, during, parcel{"tea", 2}, nil)
 	})
 }

@@ -33,7 +33,7 @@ func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
 }
 
 // Subscribe subscribes an actor of the client's system to a topic until the actor stops or
-// [Unsubscribe] is called. It returns once all members know the subscription, or a gateway has refused it. If
+// [Unsubscribe] is called. It waits for a gateway, and then for the members as [pubsub.Topic.Subscribe] does. If
 // ctx is done first, the subscription stays registered and takes effect when a gateway becomes
 // available. It continues through all changes of gateway, but misses publications where [Listen] would end
 // with [ErrInterrupted].
@@ -42,7 +42,7 @@ func Subscribe[M any](ctx context.Context, c *Client, t pubsub.Topic[M], who act
 	if isJSON(t) {
 		s.decoder = c.decoders.register(topics.JSON[M]())
 	}
-	_, err := c.subscribeConfirmed(ctx, s, who.PID())
+	_, err := c.subscribeConfirmed(ctx, confirmation{s, true}, who.PID())
 	return err
 }
 

@@ -31,6 +31,9 @@ func (h *mediator) Open(s topics.Subscription) (topics.Outlet, error) {
 // Key implements topics.Outlet.
 func (o *outlet) Key() string { return o.key() }
 
+// Confirm implements topics.Outlet.
+func (o *outlet) Confirm() { o.mediator.confirm(o.key(), 0) }
+
 // TakeOver implements topics.Outlet.
 func (o *outlet) TakeOver() (done, failed bool) {
 	select {

@@ -59,6 +59,7 @@ func Remember() Option { return option(func(h *kindOptions) { h.Remember = true 
 // Asks with [actor.Envelope.Ack], which include the sends of durable entities, are accepted up to
 // twice the bound. A move keeps the whole mailbox, and messages that follow it are accepted up to
 // four times the bound. Timers, results of actor.Go and actor.AskThen, and messages to Context.Self do not count.
+// Publications to a subscribed entity count like tells.
 func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQueue = messages }) }
 
 // WithSupervisor lets s decide what happens to an entity whose handler returns an error or panics. By default

@@ -47,6 +47,8 @@ type Subscription struct {
 type Outlet interface {
 	// Key returns its key in [Table].
 	Key() string
+	// Confirm waits for the members as pubsub.Topic.Subscribe does.
+	Confirm()
 	// TakeOver reports whether it has finished taking over from the former subscription. If that has failed,
 	// it is closed.
 	TakeOver() (done, failed bool)
