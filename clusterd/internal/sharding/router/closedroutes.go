@@ -20,17 +20,24 @@ import (
 func (t *Tokens) setRoute(a placement.Route) {
 	kind := t.table.forKind(a.Kind)
 	rt := kind.newRoute(a.To, uint64(a.Epoch), t.links.to(a.To))
+	var first []*route // their moves may have settled before this node joined, so no home would have them opened
 	kind.replace(a.Slots, func(old *route) *route {
 		switch {
 		case a.To.Address == "" || a.Epoch.IsIssued():
 			return rt
 		case old.isClosed():
 			return rt.close(old.closed.previous, member.Node{})
-		case old != nil && (old.to.Address == t.self || old.to == a.To):
+		case old == nil || old.to.Address == "":
+			first = append(first, rt.close(nil, member.Node{}))
+			return first[len(first)-1]
+		case old.to.Address == t.self || old.to == a.To:
 			return rt
 		}
 		return rt.close(old, member.Node{})
 	})
+	for _, rt := range first {
+		t.startOpening(a.Kind, rt)
+	}
 }
 
 // recordFormerHome lets the closed routes to this node open, since their tokens are here.

@@ -151,16 +151,24 @@ func TestOrderOfASenderWithAStaleRoute(t *testing.T) {
 	receivers := things("receiver", func(_ *thing, _ *actor.Context[note], m note) { l.receive(m) })
 	senders := things("sender", func(_ *thing, _ *actor.Context[note], m note) { m.To.Tell(l.next(m.From, m.N)) })
 	run(t, hosting(senders, receivers), func(k *clustertest.Kit) {
-		from, to := idsOn(k, senders, 2, 24), idsOn(k, receivers, 3, 24)
-		k.Slow(2, 3, 20*time.Millisecond)
-		k.Slow(3, k.Begin(), far)
-		for range 300 {
+		from, to := idsOn(k, senders, 2, 48), idsOn(k, receivers, 3, 48)
+		round := func(size int) {
 			for i, id := range from {
-				sharding.Ref(k.Node(1), senders, id).Tell(note{From: id, N: 1 << 10, To: sharding.Ref(k.Node(1), receivers, to[i])})
+				sharding.Ref(k.Node(1), senders, id).Tell(note{From: id, N: size, To: sharding.Ref(k.Node(1), receivers, to[i])})
 			}
-			time.Sleep(10 * time.Millisecond)
 		}
-		time.Sleep(30 * time.Second)
+		k.Slow(2, 3, far)
+		round(chunk)
+		round(chunk)
+		byJoin(k, senders, nil)
+		k.Slow(3, 4, 3*far)
+		k.Slow(2, 3, 0)
+		time.Sleep(3 * far)
+		time.AfterFunc(5*far, func() { round(0) })
+		if err := leave(k, 2); err != nil {
+			k.T.Error(err)
+		}
+		time.Sleep(15 * time.Second)
 		l.check(k.T)
 	})
 }

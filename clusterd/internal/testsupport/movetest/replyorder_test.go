@@ -61,6 +61,30 @@ func testReplyBehindTells(t *testing.T, caller, replier string) {
 	})
 }
 
+// The routes of a new member must not hold back its first tells while its replies go ahead.
+func TestReplyOfANewMemberStaysBehindItsTells(t *testing.T) {
+	var exporter actor.Ref[note]
+	var result chan int
+	kind := things("caller", func(b *thing, c *actor.Context[note], m note) {
+		if m.Op == "page" {
+			b.State.N++
+			return
+		}
+		actor.AskThen(c, exporter.With(m), time.Minute, func(int, error) note { result <- b.State.N; return c.None() })
+	})
+	run(t, hosting(kind), func(k *clustertest.Kit) {
+		byJoin(k, kind, nil) // all slots of node 4 have moved
+		byJoin(k, kind, nil)
+		k.Slow(4, 5, 5*time.Millisecond)
+		exporter, result = spawn(k, 5, 4, func(c *actor.Context[note], m note) { sendPages(m); c.Reply(pages) }), make(chan int, 1)
+		to := sharding.Ref(k.Node(4), kind, idsOn(k, kind, 4, 1)[0])
+		to.Tell(note{To: to})
+		if n := <-result; n != pages {
+			k.T.Errorf("the entity had %d of %d pages when it got the reply", n, pages)
+		}
+	})
+}
+
 func TestReplyToCallerOutsideActorsPassesAFlood(t *testing.T) {
 	run(t, nil, func(k *clustertest.Kit) {
 		k.Slow(1, 2, far)
