@@ -49,9 +49,9 @@
 // publications to each topic stay in order, and none is dropped: it holds new ones, up to
 // Transport.QueueBytes, until the earlier ones have arrived. That usually takes a few round trips.
 // Its subscribers miss nothing either. A gateway that makes no progress for 2 s meanwhile counts as silent.
-// Once the gateway has handed off its entities, it stays until the
-// client has the replies to its asks, for up to 45% of its LeaveTimeout, or less if the leave would fail
-// otherwise. The last gateway of a cluster does not wait.
+// Once the gateway has handed off its entities, it stays until the client has the replies to its asks, for up to
+// 45% of its LeaveTimeout, or less if the leave would fail otherwise.
+// The last gateway of a cluster does not wait.
 //
 // A client also switches if the gateway loses its quorum or is silent for a second. Messages in flight
 // may then be lost, and those to entities may arrive late. A publication that a later one to its topic has

@@ -22,8 +22,8 @@
 // # Concurrency
 //
 // All functions and methods are safe for concurrent use, and only [Topic.Subscribe] and [Topic.Listen] wait
-// for other nodes. Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay publishers or
-// other subscribers.
+// for other nodes. Messages are queued in each subscriber's mailbox, so a slow subscriber does not delay
+// publishers or other subscribers.
 //
 // Messages from other nodes and clients reach those mailboxes through one FIFO queue per topic and node.
 // [Topic.Publish] fills the mailboxes on its own node directly, unless that queue is in use. It then

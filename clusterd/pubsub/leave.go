@@ -20,8 +20,8 @@ import (
 // leaveID is the id at which a node takes that request.
 const leaveID = "$subscribers-leave/"
 
-// leave waits until other nodes have taken over its outlets, and for the messages
-// that are in this node's routers or on their way to its subscribers.
+// leave waits until other nodes have taken over its outlets, and for the messages that are in its routers or
+// on their way to its subscribers.
 func (h *mediator) leave(ctx context.Context) error {
 	ctx, cancel := leavetime.WithinHook(ctx)
 	defer cancel()

@@ -196,9 +196,9 @@ func TestSubscriptionEndsWithItsEntity(t *testing.T) {
 		subscribe func(*actor.Context[note]) error
 		op        string
 	}{
-		"it unsubscribes":         {subscribeSelf(quotes), "unsubscribe"},
-		"it stops":                {subscribeSelf(quotes), "stop"},
-		"an adapter cannot move":  {subscribeAdapter, "load"},
+		"it unsubscribes":        {subscribeSelf(quotes), "unsubscribe"},
+		"it stops":               {subscribeSelf(quotes), "stop"},
+		"an adapter cannot move": {subscribeAdapter, "load"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kind := actor.NewKind("reader", func(string) actor.Behavior[note] { return &quoteReader{inHandler: c.subscribe} })
@@ -212,6 +212,20 @@ func TestSubscriptionEndsWithItsEntity(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestSubscriptionEndsWithTheState(t *testing.T) {
+	kind := actor.NewKind("reader", func(string) actor.Behavior[note] { return &quoteReader{inHandler: subscribeSelf(quotes)} })
+	restart := sharding.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Restart(0) }))
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{pubsub.Host(), sharding.Host(kind, restart)}}
+	}, func(k *clustertest.Kit) {
+		time.Sleep(2 * time.Second)
+		ids := startReaders(k, kind)
+		wantSubscriptions(k, len(ids))
+		byFailure(k, kind, ids)
+		wantSubscriptions(k, 0)
+	})
 }
 
 // statelessReader counts quotes in a variable of the test.
