@@ -290,3 +290,41 @@ func TestSubscribeWaitsForTheOtherNodes(t *testing.T) {
 		subscribeMany("after a crash", 2100*time.Millisecond)
 	})
 }
+
+func TestSubscriberMissesNothingInHardLeaves(t *testing.T) {
+	for name, move := range map[string]func(*clustertest.Kit) error{
+		"two at once": func(k *clustertest.Kit) error {
+			other := make(chan error)
+			go func() { time.Sleep(20 * time.Millisecond); other <- leave(k, 2) }()
+			return errors.Join(leave(k, 3), <-other)
+		},
+		"a member without entities crashes": func(k *clustertest.Kit) error {
+			time.AfterFunc(30*time.Millisecond, func() { k.Kill(4) })
+			return leave(k, 3)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			kind := actor.NewKind("reader", func(string) actor.Behavior[note] { return &quoteReader{inStarted: subscribeSelf(quotes)} })
+			clustertest.Run(t, 5, func(i int) clusterd.Config {
+				if i > 3 {
+					return clusterd.Config{Services: []clusterd.Service{pubsub.Host()}}
+				}
+				return clusterd.Config{Services: []clusterd.Service{pubsub.Host(), sharding.Host(kind)}}
+			}, func(k *clustertest.Kit) {
+				time.Sleep(2 * time.Second)
+				ids, from := startReaders(k, kind), k.Node(5)
+				sent := sendDuring(k, func(i int) error { return publishQuote(quotes)(from, i) }, func() {
+					if err := move(k); err != nil {
+						k.T.Error(err)
+					}
+				})
+				expectAll(k, kind, ids, sent, "publications")
+				began := time.Now()
+				_ = k.Node(2).Close()
+				if err := k.Node(1).Close(); time.Since(began) > 5*time.Second {
+					k.T.Errorf("the last hosts left after %v with %v, although nothing can take over", time.Since(began), err)
+				}
+			})
+		})
+	}
+}
