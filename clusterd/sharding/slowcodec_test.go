@@ -169,7 +169,7 @@ func (c *gatedCodec) Append(b []byte, name string, msg any) ([]byte, error) {
 }
 
 // The entity moves while a message is being encoded for its old home. Another sender on the same node
-// causes a flush marker meanwhile, which is thus ahead of that message.
+// needs the new route meanwhile, which must stay closed until that message has arrived.
 func TestMessageThatIsEncodedDuringAMoveKeepsItsOrder(t *testing.T) {
 	for _, from := range []string{"new home", "third node"} {
 		for _, method := range []string{"Tell", "Send"} {

@@ -129,7 +129,7 @@ type export struct{ To actor.Ref[[]byte] }
 
 var _ = remote.RegisterType[export]("servicetest.export")
 
-func TestOnlyATellEndsASeriesOfTells(t *testing.T) {
+func TestReplyToACallerOutsideActorsMayOvertakeTells(t *testing.T) {
 	const pages = 3
 	clustertest.Run(t, 2, nil, func(k *clustertest.Kit) {
 		source := spawnFor(k, 2, 1, "", func(c *actor.Context[export], m export) {
@@ -186,22 +186,17 @@ var (
 	})
 )
 
-const inOrder, reordered = "offline online ", "online offline "
-
-// checkProfiles checks that all messages have arrived once, and reports whether any were reordered.
-func checkProfiles(k *clustertest.Kit, ids []string) (anyReordered bool) {
+// checkProfiles checks that all messages have arrived once and in order.
+func checkProfiles(k *clustertest.Kit, ids []string) {
 	time.Sleep(10 * time.Second)
 	for _, id := range ids {
-		history := mustAsk[string](k, profiles.Ref(k.Node(1).System(), id), "")
-		if history != inOrder && history != reordered {
-			k.T.Errorf("profile %s got %q, want each message once", id, history)
+		if got, want := mustAsk[string](k, profiles.Ref(k.Node(1).System(), id), ""), "offline online "; got != want {
+			k.T.Errorf("profile %s got %q, want %q", id, got, want)
 		}
-		anyReordered = anyReordered || history == reordered
 	}
-	return anyReordered
 }
 
-func TestMovesThatAreFiveSecondsApartKeepTheOrder(t *testing.T) {
+func TestConsecutiveMovesKeepTheOrder(t *testing.T) {
 	for _, pause := range []time.Duration{time.Second, 5500 * time.Millisecond} { // from the start of the first join
 		clustertest.Run(t, 3, new(warnings).nodes(sharding.Host(sessions), sharding.Host(profiles)), func(k *clustertest.Kit) {
 			join := func() {
@@ -217,16 +212,14 @@ func TestMovesThatAreFiveSecondsApartKeepTheOrder(t *testing.T) {
 				mustAsk[bool](k, sessions.Ref(k.Node(1).System(), id), "hello")
 			}
 			join()
-			if checkProfiles(k, ids) && pause > 5*time.Second {
-				k.T.Errorf("messages were reordered, although the joins were %v apart", pause)
-			}
+			checkProfiles(k, ids)
 		})
 	}
 }
 
 // The link carries about 1.3 MB a second.
-func TestMovingSenderIsOvertakenOnlyAfterTwoSeconds(t *testing.T) {
-	for backlog, wantReordered := range map[int]bool{2 << 20: false, 3 << 20: true} {
+func TestMovingSenderWaitsForALargeMessage(t *testing.T) {
+	for _, backlog := range []int{2 << 20, 3 << 20} {
 		clustertest.Run(t, 3, func(i int) clusterd.Config {
 			if i == 1 {
 				return new(warnings).nodes(sharding.Host(profiles))(i)
@@ -239,9 +232,7 @@ func TestMovingSenderIsOvertakenOnlyAfterTwoSeconds(t *testing.T) {
 			mustAsk[bool](k, sessions.Ref(sys, ids[0]), "hello")
 			profiles.Ref(sys, ids[0]).Tell(strings.Repeat(" ", backlog))
 			closeNode(k, 3)
-			if got := checkProfiles(k, ids); got != wantReordered {
-				k.T.Errorf("behind %d bytes, messages were reordered: %v, want %v", backlog, got, wantReordered)
-			}
+			checkProfiles(k, ids)
 		})
 	}
 }
