@@ -21,6 +21,7 @@ type attachments interface {
 	SaveWatches() []byte
 	RestoreWatches(data []byte) error
 	ResumeWatches()
+	EndsWatchOfOther(msg any) bool
 }
 
 // Package actor finds this method by type assertion.

@@ -204,6 +204,9 @@ func (e *entity) handle(msg any) {
 		e.handleArrived(marker)
 		return
 	}
+	if e.holdTerminated(msg) {
+		return
+	}
 	if e.queue.finish != nil {
 		defer e.finishMessage(msg)
 	}

@@ -82,6 +82,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 		k := key{a.Kind, number}
 		sh := t.shard(k)
 		sh.Lock()
+		host.unsettled[number] = a.From.Address != ""
 		if sh.slots[k] == nil && movedState[number] == nil && host.always[number] == nil {
 			host.unused[number] = here
 			sh.Unlock()

@@ -28,6 +28,7 @@ type queue struct {
 	inbound    []bufferedMessage // those that need no open route, such as all from other nodes; oldest first
 	local      []bufferedMessage // from local senders; they may have to wait for their route to open
 	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
+	terminated []any             // see [entity.holdTerminated]
 	retry      *startRetry       // nil if the last start succeeded
 	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
 	gate       shedding.Gate     // owned by the entity's goroutine

@@ -20,7 +20,7 @@ const (
 	requestPrefix = "$routes/"
 	forwardedID   = requestPrefix + "forwarded" // the next homes have what it had for the slots, or for any if none is named
 	arrivedID     = requestPrefix + "arrived"   // it has the slots, and what their former homes held for them
-	openID        = requestPrefix + "open"      // it has opened those routes
+	openID        = requestPrefix + "open"      // it has opened those routes, and what it had for them has arrived
 	leavingID     = requestPrefix + "leaving"   // its messages by way of the caller have reached their homes
 )
 
@@ -106,6 +106,7 @@ func (t *Tokens) handleOpen(ctx context.Context, m placement.Message, routes pla
 	defer cancel()
 	if set := slotsOf(routes); t.awaitRoutes(brief, routes) && t.awaitSendersBriefly(brief, routes.Kind, set) {
 		t.open(ctx, routes.Kind, t.closedRoutes(routes.Kind, set), func() {}) // the home has awaited the arrival
+		t.handleForwarded(ctx, routes)
 	}
 }
 

@@ -153,6 +153,9 @@ type kind struct {
 	discardReason atomic.Pointer[string] // of the last one
 	stranded      atomic.Int64           // states without another host that are not counted as discarded yet
 
+	// unsettled marks the slots that have come with a hand-off, until they have settled. Each slot's lock guards its element.
+	unsettled [slots.Count]bool
+
 	// unused has the state of each slot that has no [slot] value because nothing has arrived for it.
 	// Most slots are unused, so moving them must be cheap. An element is away if the value exists,
 	// is never closing, and is guarded by its slot's lock.
