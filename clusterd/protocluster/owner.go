@@ -69,6 +69,12 @@ func (o *owner) ensureGrain(self actor.Ref[proto.Message], id *cluster.ClusterId
 	return err
 }
 
+// Snapshot implements sharding.Mover, so that a join may move the owner. A grain loads its own state.
+func (*owner) Snapshot() (proto.Message, error) { return nil, nil }
+
+// Restore implements sharding.Mover.
+func (*owner) Restore(proto.Message) error { return nil }
+
 // Stopped stops the grain. The fence decides whether its Terminate runs.
 func (o *owner) Stopped(*actor.Context[proto.Message], error) {
 	o.stopped.Store(true)

@@ -14,7 +14,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/replicated"
-	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -44,8 +43,7 @@ func (s *service) nodeConfig(cfg clusterd.Config, client bool) clusterd.Config {
 	cfg.Name = cmp.Or(cfg.Name, s.cluster.Config.Name)
 	cfg.Logger = cmp.Or(cfg.Logger, s.cluster.Logger())
 	own := []clusterd.Service{
-		s,                                // first, so that the fence closes before sharding waits for the owners
-		sharding.Settings{Rebalance: -1}, // sharding sees only lookups, not the load of the grains
+		s, // first, so that the fence closes before sharding waits for the owners
 		replicated.Host(),
 	}
 	if client {

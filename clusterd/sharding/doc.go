@@ -36,15 +36,18 @@
 //
 // # Rebalancing
 //
-// Slots move automatically, a few at a time, when a node joins or leaves or when some nodes are
-// much busier than others. An entity finishes its current message and stops, and its queued
+// Slots move automatically, a few at a time, when a node joins or leaves. With Settings.Rebalance, they
+// also move when some nodes are much busier than others. An entity finishes its current message and stops, and its queued
 // messages are forwarded in order. Its state moves with it if the behavior embeds [Movable] or
 // implements [Mover]; otherwise it starts with empty state. When a node is removed without leaving
 // gracefully, its entities start on other nodes with empty state.
 //
-// Load alone does not move a slot in which an entity would lose its state, unless
-// Settings.Rebalance is set. If such an entity starts just before its slot would move, the slot stays,
-// and the shares differ by that slot until the next membership change.
+// Only a leave moves an entity that would lose its state. Otherwise its slot stays, for all colocated
+// kinds, and another slot moves instead if there is one. That applies to the running entities of a kind that
+// lacks [Mover] or has called Become, unless the kind accepts a restart anyway: it has [PassivateAfter],
+// [AtMost], [Remember] or [Always], or its behavior is an empty struct without Become, timers, watches,
+// subscriptions and children. If this leaves a node with less than half its share of a kind's entities,
+// pandoctl status has the warning node_underused.
 //
 // An entity that is slow to stop delays the other entities of its slot by a few seconds. They then
 // continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move

@@ -114,24 +114,18 @@ func (s *scores) lost(via int, kind actor.Kind[*number], ids []string, want int6
 	return n
 }
 
-func TestLoadDiscardsStateOnlyOnRequest(t *testing.T) {
-	for name, tc := range map[string]struct {
-		kind     actor.Kind[*number]
-		settings sharding.Settings
-		loses    bool
-	}{
-		"no Mover":  {plainScores, sharding.Settings{Moves: 64}, false},
-		"Become":    {becomingScores, sharding.Settings{}, false},
-		"Rebalance": {plainScores, sharding.Settings{Rebalance: 10 * time.Second}, true},
-	} {
-		t.Run(name, func(t *testing.T) {
+var byLoad = sharding.Settings{Rebalance: 10 * time.Second}
+
+func TestLoadDiscardsNoState(t *testing.T) {
+	for _, kind := range []actor.Kind[*number]{plainScores, becomingScores} {
+		t.Run(kind.Name, func(t *testing.T) {
 			runScores(t, 2, func(s *scores) {
-				ids := s.idsOn(2, tc.kind, 4)
-				s.play(tc.kind, ids, 2500)
-				if n := s.lost(1, tc.kind, ids, 2500); (n > 0) != tc.loses {
+				ids := s.idsOn(2, kind, 4)
+				s.play(kind, ids, 2500)
+				if n := s.lost(1, kind, ids, 2500); n > 0 {
 					s.T.Errorf("%d entities have lost their state", n)
 				}
-			}, sharding.Host(tc.kind), tc.settings)
+			}, sharding.Host(kind), byLoad)
 		})
 	}
 }
@@ -164,7 +158,7 @@ func TestLoadMovesOnlyEntitiesThatKeepTheirState(t *testing.T) {
 				if moved < 3 {
 					s.T.Errorf("%d of 8 busy entities have moved, want about half", moved)
 				}
-			}, sharding.Host(movingScores), sharding.Host(plainScores))
+			}, sharding.Host(movingScores), sharding.Host(plainScores), byLoad)
 		})
 	}
 }
@@ -193,7 +187,7 @@ func TestDiscardedStatesAreLoggedOnce(t *testing.T) {
 				s.play(kind, ids, 1)
 				s.Node(1).Close()
 				s.wantDiscarded(kind.Name, 100)
-			}, sharding.Host(kind))
+			}, sharding.Host(kind, sharding.PassivateAfter(time.Hour)))
 		})
 	}
 }

@@ -1,8 +1,10 @@
 package sharding
 
 import (
+	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 
@@ -12,16 +14,33 @@ const (
 )
 
 // reportLoad tells the machine how many messages came for the slots of each kind
-// since the last time, and which slots must not move because of that.
+// since the last time, and which slots are pinned.
 func (s *service) reportLoad() {
-	for _, pins := range s.tokens.Pins() {
-		s.step(pins)
-	}
+	s.reportPins()
+	s.underused.Store(new(s.ensureMachine().Underused(time.Now())))
 	for _, u := range s.tokens.TakeUsages() {
 		if u.Total >= minReportedLoad {
 			s.step(u)
 		}
 	}
+}
+
+func (s *service) reportPins() {
+	for _, pins := range s.tokens.Pins() {
+		s.step(pins)
+	}
+}
+
+// findings implements health.Source.
+func (s *service) findings() (found []health.Finding) {
+	for _, u := range *s.underused.Load() {
+		found = append(found, health.Finding{
+			Condition: health.Underused,
+			Text:      fmt.Sprintf("%s runs few in-memory entities of the kind %s, because a move would empty those of the other nodes", u.Address, u.Kind),
+			Remedy:    "embed sharding.Movable in the behavior, or host the kind with PassivateAfter if its entities may restart",
+		})
+	}
+	return found
 }
 
 // slotsRefused is called within processReady, which also handles the machine's response.

@@ -119,13 +119,10 @@ type Settings struct {
 	// slots whose last messages are slow to arrive, and raises the limit in its last six seconds or so.
 	Moves int
 
-	// Rebalance is how often this node, as coordinator, compares the load of the nodes. The default
-	// and minimum is 10 s, the interval of load reports. A negative value turns rebalancing by load
-	// off.
-	//
-	// With the default, 0, load moves only entities that keep their state; see [Mover]. A positive
-	// value lets it move all entities, which discards the state of the others. Use the same value on
-	// all nodes.
+	// Rebalance turns on moves by load, and is how often this node, as coordinator, compares the load of the
+	// nodes. The minimum is 10 s, the interval of load reports. With 0, the default, or a negative value,
+	// slots move only when the members change. Load moves the same entities as a join; see the package's
+	// section Rebalancing. Use the same value on all nodes.
 	Rebalance time.Duration
 
 	// bareTerm is a rule switch for tests: terms lack the cluster prefix.

@@ -313,8 +313,9 @@ func TestEventsEndWhenTheReceiverDies(t *testing.T) {
 // load is even, and the numbers stay.
 func TestRebalanceByLoad(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *world) {
-		a := w.start("a:1", hosting(room)...)
-		b := w.start("b:1", hosting(room)...)
+		byLoad := Settings{Rebalance: loadPeriod}
+		a := w.start("a:1", append(hosting(room), byLoad)...)
+		b := w.start("b:1", append(hosting(room), byLoad)...)
 		w.decide(0)
 		w.settle()
 		var hot []string

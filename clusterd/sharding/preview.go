@@ -15,8 +15,9 @@ type Change struct {
 }
 
 // Preview returns the slots of a kind that would move after the membership change c, without moving
-// anything. It runs the real planner on the placement that n currently knows. A movement with an
-// empty From describes slots that have no owner. The result is empty if sharding is not installed
+// anything. It runs the real planner on the placement that n currently knows, but cannot tell which
+// slots stay because their entities would lose their state. A movement with an empty From
+// describes slots that have no owner. The result is empty if sharding is not installed
 // on n.
 func Preview(n *clusterd.Node, kind string, c Change) []slots.Movement {
 	return preview(wrapNode(n), kind, c)

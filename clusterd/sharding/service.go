@@ -11,6 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -44,6 +45,8 @@ type service struct {
 	closed   closedSlots
 	inputs   inputs
 
+	underused atomic.Pointer[[]placement.Underuse] // as of the last report of the load
+
 	unconfirmed     atomic.Bool // the node has left before confirmed returned true
 	stopsGracefully atomic.Bool // FinishWork was called
 	halted          atomic.Bool // StopEntities was called
@@ -59,6 +62,8 @@ func newService(n node) (*service, error) {
 	s := &service{node: n, log: throttle.Logger(n.System().Log())}
 	s.closed.node = n
 	s.roles = map[string]string{}
+	s.underused.Store(new([]placement.Underuse))
+	health.Register(n.System(), s.findings)
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
 		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
@@ -75,8 +80,8 @@ func newService(n node) (*service, error) {
 func (s *service) ensureMachine() *placement.Machine {
 	if s.machine == nil {
 		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves}
-		if r := s.settings.Rebalance; r >= 0 {
-			cfg.Rebalance, cfg.IgnorePins = max(r, loadPeriod), r > 0
+		if r := s.settings.Rebalance; r > 0 {
+			cfg.Rebalance = max(r, loadPeriod)
 		}
 		s.machine = placement.New(cfg)
 	}
@@ -104,6 +109,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		cluster = ""
 	}
 	s.tokens.SetView(&router.View{View: in, Cluster: cluster, Routers: routers})
+	s.reportPins() // for the first plan of the view
 	s.step(in)
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 	for kind, role := range s.roles { // order: only of the log

@@ -99,6 +99,10 @@ var Unknown = &Condition{Code: "health_unknown", Severity: Warning}
 // limit, so this condition has no alert either.
 var Draining = &Condition{Code: "node_draining", Severity: Warning}
 
+// Underused is the condition of a member to which a join could not move running entities. It lasts as long as
+// they run and harms nothing, so it has no alert either.
+var Underused = &Condition{Code: "node_underused", Severity: Warning}
+
 var conditions []*Condition
 
 // define adds a condition to the list. After a change, run "go test -run TestAlertRules -update" in

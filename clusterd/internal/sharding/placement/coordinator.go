@@ -19,7 +19,6 @@ type coordinator struct {
 	loadCheckedAt   time.Time             // when the loads were compared last
 	lastReportAt    time.Time             // when the last report came
 	upgradeDeadline time.Time             // when to rebalance despite mixed versions; zero = no upgrade
-	keepPinned      bool                  // the view's own moves are complete, so further plans only balance load
 	timer           retryTimer
 }
 
@@ -70,12 +69,12 @@ func (c *coordinator) tick(now time.Time, m *Machine) {
 	}
 }
 
-// replan starts a new plan for each group of kinds whose target has changed.
+// replan starts a new plan for each kind whose target has changed.
 func (c *coordinator) replan(now time.Time, m *Machine, targetOf func(group []string) []Span) {
 	for _, group := range m.kindGroups() {
-		if target := targetOf(group); !slices.Equal(target, c.plans[group[0]].Target) {
-			for _, kind := range group {
-				c.startPlan(m, kind, target)
+		for i, target := range m.targetsAroundPins(now, group, targetOf(group)) {
+			if !slices.Equal(target, c.plans[group[i]].Target) {
+				c.startPlan(m, group[i], target)
 			}
 		}
 	}
@@ -125,6 +124,7 @@ func (m *Machine) startInventory(now time.Time) {
 			c.addPeer(o.Node, true, o.Node == m.cfg.Self)
 		}
 	}
+	m.reportPins(now, m.kinds...)
 	c.addClaims(m, m.ownClaims())
 	c.broadcastPending(now, m)
 	c.finishInventory(now, m)
@@ -174,9 +174,8 @@ func (c *coordinator) finishInventory(now time.Time, m *Machine) {
 		return
 	}
 	for _, group := range m.kindGroups() {
-		target := m.targetOf(group)
-		for _, kind := range group {
-			free := slots.All()
+		for i, target := range m.targetsAroundPins(now, group, m.targetOf(group)) {
+			kind, free := group[i], slots.All()
 			if claimed := c.claimed[kind]; claimed != nil {
 				free.Subtract(claimed)
 			}
@@ -223,7 +222,7 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 	t := m.table(kind)
 	c.planNumber++
-	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target, KeepPinned: c.keepPinned}
+	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target}
 	for _, o := range c.peers {
 		o.pendingPlans[kind] = true
 	}

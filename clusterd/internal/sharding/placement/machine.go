@@ -29,8 +29,6 @@ type Config struct {
 
 	// Rebalance is the minimum interval at which the coordinator rebalances by load. 0 disables that.
 	Rebalance time.Duration
-	// IgnorePins lets the coordinator move any slot by load; see [Pins].
-	IgnorePins bool
 
 	// sameEpoch is a rule switch for tests: a slot that resumes here keeps its epoch.
 	sameEpoch bool
@@ -432,6 +430,7 @@ func (m *Machine) handleCoordination(now time.Time, p Packet) error {
 	}
 	switch b := p.Message.Body.(type) {
 	case Inventory:
+		m.reportPins(now, m.kinds...) // first, so that the first plan keeps them
 		m.send(p.Peer, m.ownClaims())
 		return nil
 	case Issue:

@@ -66,7 +66,6 @@ type (
 		Current []Span // where the tokens are, or are being sent
 		Target  []Span // where they ought to be; epochs are 0
 
-		KeepPinned bool // it balances load, which is no reason to move a pinned slot
 	}
 
 	// PlanAck acknowledges [Plan], and reports the progress of its sender.

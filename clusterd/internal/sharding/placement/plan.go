@@ -59,7 +59,6 @@ func (m *Machine) adoptPlan(t *table, b Plan) {
 	}
 	m.mergeRoutes(t, b.Current)
 	t.setTarget(m.view.Number, b.Number, b.Target, m.cfg.Self)
-	t.keepPinned = b.KeepPinned
 	m.markDirty(t)
 	if k := m.kind(t.name); k != nil {
 		if k.earlyPlan <= b.Number {
@@ -109,7 +108,8 @@ func (m *Machine) releaseNext(k *tokens) {
 	s.Subtract(&k.unsettled)
 	s.Subtract(&k.early)
 	s.Subtract(&k.table.owned)
-	if k.table.keepPinned {
+	keepPinned := m.view.isUp(m.cfg.Self)
+	if keepPinned {
 		s.Subtract(&k.pinned)
 	}
 	if unanswered > 0 {
@@ -125,7 +125,7 @@ func (m *Machine) releaseNext(k *tokens) {
 	batch := s.First(room)
 	k.held.Subtract(batch)
 	k.stopping.Union(batch)
-	m.emit(Release{Kind: k.name, Slots: batch, KeepPinned: k.table.keepPinned})
+	m.emit(Release{Kind: k.name, Slots: batch, KeepPinned: keepPinned})
 }
 
 // unansweredSlots returns how many slots of a kind are in transit to unresponsive members, and those

@@ -52,7 +52,7 @@ func (m *Machine) handleLoadReport(now time.Time, from member.Node, r LoadReport
 	if m.cfg.Rebalance <= 0 || now.Sub(c.loadCheckedAt) < m.cfg.Rebalance || c.awaitsAnswers() || !c.upgradeDeadline.IsZero() {
 		return nil
 	}
-	c.loadCheckedAt, c.keepPinned = now, !m.cfg.IgnorePins
+	c.loadCheckedAt = now
 	c.replan(now, m, func(group []string) []Span { return m.rebalanceByLoad(now, group) })
 	return nil
 }
@@ -63,7 +63,7 @@ func (m *Machine) rebalanceByLoad(now time.Time, group []string) []Span {
 	if len(old) == 0 {
 		return nil // nobody may own them
 	}
-	units, pinned, hosts := unitsOf(old), m.pinnedAtTarget(now, group, old), m.view.Hosts(group[0])
+	units, pinned, hosts := unitsOf(old), m.coordinator.pinned(now, group), m.view.Hosts(group[0])
 	b := loadbalance.Input[slots.Node]{
 		Units: units, Load: m.estimateLoad(now, group, old), Pinned: func(slot int) bool { return pinned.Has(uint16(slot)) },
 	}
@@ -84,8 +84,8 @@ func (m *Machine) estimateLoad(now time.Time, group []string, target []Span) []u
 			if !ok || now.Sub(u.at) > 2*m.cfg.Rebalance {
 				continue
 			}
-			if m.hasPins(now, p, kind) { // none of this load can move, so any pinned slot may stand for it
-				for slot := range p.pins[kind].slots.First(1).Slots() {
+			if pinned := p.pinsOf(now, kind); !pinned.Empty() { // none of this load can move, so any pinned slot may stand for it
+				for slot := range pinned.First(1).Slots() {
 					load[slot] += u.Total
 				}
 				continue

@@ -29,7 +29,6 @@ type table struct {
 	planView       uint64
 	planNumber     uint32
 	owned          slots.Set // the slots whose target is this node
-	keepPinned     bool      // see [Plan]
 	completionSent bool      // the coordinator was told that this node has completed the plan
 
 	dirty bool // it is in Machine.dirtyTables

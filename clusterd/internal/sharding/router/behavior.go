@@ -92,11 +92,7 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 			return err
 		}
 	}
-	if _, ok := b.user.(mover); ok {
-		b.entity.queue.slot.host.hasMovers.Store(true)
-	} else {
-		b.entity.queue.slot.host.losesState.Store(true)
-	}
+	b.entity.queue.slot.host.noteBehavior(b.user)
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	var afterStarted func()

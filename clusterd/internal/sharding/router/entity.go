@@ -66,6 +66,7 @@ type cell interface {
 	pa.MessageInvoker
 	mailbox.Refuser
 	attachments
+	HasAttachments() bool
 	PendingWork() (works, owes bool)
 	AwaitsResults() bool
 	CheckOwn(msg any) error
@@ -160,6 +161,7 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	e.beginCall()
 	defer e.endCall()
 	meter.Run(e, func() { e.cell.InvokeSystemMessage(msg) })
+	e.pinIfAttached()
 }
 
 // InvokeUserMessage passes a message to the actor, or sets it aside if the entity is stopping or has no
@@ -233,6 +235,7 @@ func (e *entity) handle(msg any) {
 		}
 	})
 	e.touchAfter(msg)
+	e.pinIfAttached()
 }
 
 // mustPause reports whether the behavior must not be called now. It checks the lease against the real

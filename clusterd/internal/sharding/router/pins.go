@@ -1,6 +1,8 @@
 package router
 
 import (
+	"reflect"
+
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -9,7 +11,40 @@ import (
 // kind's history on this node, because an entity may call Become in its last handler before a move.
 // Callers hold the lock.
 func (s *slot) isPinned() bool {
-	return s.host != nil && s.liveEntities > 0 && (s.host.losesState.Load() || !s.host.hasMovers.Load())
+	k := s.host
+	if k == nil || s.liveEntities == 0 || k.acceptsRestart() {
+		return false
+	}
+	return k.losesState.Load() || !k.hasMovers.Load() && !k.hasEmpty.Load()
+}
+
+// acceptsRestart reports whether the options imply that an entity can start anew at any time.
+func (o *Options) acceptsRestart() bool {
+	return o.Idle > 0 || o.Limit > 0 || o.Remember || len(o.Always) > 0
+}
+
+// noteBehavior records what a move would do to a new behavior.
+func (k *kind) noteBehavior(behavior any) {
+	t := reflect.TypeOf(behavior)
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	switch _, moves := behavior.(mover); {
+	case moves:
+		k.hasMovers.Store(true)
+	case t.Size() == 0:
+		k.hasEmpty.Store(true)
+	default:
+		k.losesState.Store(true)
+	}
+}
+
+// pinIfAttached pins a kind of empty behaviors once an entity has something else that a move would end. It
+// runs on the entity's goroutine, after each call.
+func (e *entity) pinIfAttached() {
+	if k := e.queue.slot.host; k.hasEmpty.Load() && !k.losesState.Load() && e.cell.HasAttachments() {
+		k.losesState.Store(true)
+	}
 }
 
 // Pins returns the pinned slots of every kind that runs here.

@@ -148,7 +148,8 @@ type kind struct {
 	discardsTimers atomic.Bool // passivation has discarded a timer
 
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
-	losesState    atomic.Bool            // an entity has lacked Mover, called Become or failed its Snapshot
+	hasEmpty      atomic.Bool            // one has started with an empty struct that does not
+	losesState    atomic.Bool            // one has had something that a move discards; see [slot.isPinned]
 	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
 	discardReason atomic.Pointer[string] // of the last one
 	stranded      atomic.Int64           // states without another host that are not counted as discarded yet

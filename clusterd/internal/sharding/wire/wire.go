@@ -36,7 +36,7 @@ func encode(m placement.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Issued{Issued: &shardpb.Issued{Kind: b.Kind}}
 	case placement.Plan:
 		p.Body = &shardpb.Packet_Plan{Plan: &shardpb.Plan{
-			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Current), Target: encodeSpans(b.Target), KeepPinned: b.KeepPinned,
+			Kind: b.Kind, Number: b.Number, Now: encodeSpans(b.Current), Target: encodeSpans(b.Target),
 		}}
 	case placement.PlanAck:
 		p.Body = &shardpb.Packet_Planned{Planned: &shardpb.Planned{
@@ -125,7 +125,6 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 	case *shardpb.Packet_Plan:
 		return placement.Plan{
 			Kind: b.Plan.GetKind(), Number: b.Plan.GetNumber(), Current: d.spans(b.Plan.GetNow()), Target: d.spans(b.Plan.GetTarget()),
-			KeepPinned: b.Plan.GetKeepPinned(),
 		}
 	case *shardpb.Packet_Planned:
 		return placement.PlanAck{Kind: b.Planned.GetKind(), Number: b.Planned.GetNumber(), Left: b.Planned.GetLeft(), Current: d.spans(b.Planned.GetNow())}

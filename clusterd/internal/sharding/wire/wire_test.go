@@ -34,7 +34,6 @@ var messages = []placement.Message{
 	{View: 12, Body: placement.FetchPlans{}},
 	{View: 13, Body: placement.LoadReport{Kind: "room", Total: 99, Hot: []placement.Load{{Slot: 5, Messages: 50}, {Slot: 6, Messages: 9}}}},
 	{View: 13, Body: placement.Pins{Kind: "room", Slots: slots.SetOf(5)}},
-	{View: 13, Body: placement.Plan{Kind: "room", Number: 4, Current: spans, Target: spans, KeepPinned: true}},
 	{View: 14, Body: placement.Correction{Kind: "room", Current: spans}},
 }
 
