@@ -275,7 +275,7 @@ func (s *System) deadLetterReason(to *pa.PID) error {
 // isUserMessage reports whether msg is the user's, and not one that the system sends itself.
 func isUserMessage(msg any) bool {
 	switch msg.(type) {
-	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *signal, *askContinuation, *queuedTerminated:
+	case pa.SystemMessage, pa.MailboxMessage, *pa.PoisonPill, *signal, *askContinuation, *queuedTerminated, *queueEnd:
 		return false
 	}
 	return !IsRefusal(msg)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -16,7 +17,7 @@ import (
 
 const (
 	// drainTimeout bounds a wait for callbacks without progress, since background work may run until it is
-	// canceled. It also bounds an entity's wait for its children, and is half of the default time for a leave.
+	// canceled. It also bounds an entity's wait for children that finish no message.
 	drainTimeout = 5 * time.Second
 	// drainCheckInterval is how often an entity checks that its children may continue.
 	drainCheckInterval = 100 * time.Millisecond
@@ -31,7 +32,12 @@ type drain struct {
 	timer    *time.Timer             // posts drainCheck
 	repeated bool                    // the repeated stop request is in the mailbox
 	children map[*pa.PID]*stopWaiter // those that were asked to stop; nil during the wait for callbacks
+	probe    progressProbe           // for the descendants of an entity
 }
+
+// progressProbe is the system message with which an entity finds out whether its descendants work through their
+// queues. An actor receives it only between two handlers.
+type progressProbe struct{ answered atomic.Bool }
 
 // drainCheck is the system message of drain.timer.
 type drainCheck struct{}
@@ -151,6 +157,10 @@ func (c *core) afterCallback() {
 type plannedStopper interface {
 	// StopIsPlanned reports whether the entity is moving or being passivated, and still has its lease.
 	StopIsPlanned() bool
+	// StopIsOverdue reports whether a leave needs its remaining time to move the entity's state.
+	StopIsOverdue() bool
+	// ReportUnfinishedChildren is called if a planned stop has cost a descendant some of its queued work.
+	ReportUnfinishedChildren()
 }
 
 func (c *core) isPlannedEntityStop() bool {
@@ -167,10 +177,41 @@ func (c *core) handleDrainCheck() {
 	case !c.isDraining():
 	case c.phase != stopping:
 		c.repeatStopRequest()
-	case c.isPlannedEntityStop() && time.Now().Before(c.x.drain.deadline):
+	case c.childrenMayContinue():
+		c.probeChildren(&c.x.drain.probe)
 		c.x.drain.timer.Reset(drainCheckInterval)
 	default:
 		c.stopChildren()
+	}
+}
+
+// childrenMayContinue reports whether a stopping entity still waits for its children.
+func (c *core) childrenMayContinue() bool {
+	d := c.x.drain
+	if d.probe.answered.Swap(false) {
+		d.deadline = time.Now().Add(drainTimeout)
+	}
+	return c.isPlannedEntityStop() && time.Now().Before(d.deadline) && !c.custom.Mailbox.(plannedStopper).StopIsOverdue()
+}
+
+func (c *core) probeChildren(p *progressProbe) {
+	if c.x == nil {
+		return
+	}
+	for _, pid := range c.x.children.Values() {
+		if child := c.sys.coreOf(pid); child != nil {
+			child.postSystem(p)
+		}
+	}
+}
+
+// answerProbe answers if the actor has messages to handle, or waits for callbacks, which has its own limit.
+// Otherwise its children may.
+func (c *core) answerProbe(p *progressProbe) {
+	if c.canReceive() && !c.drainsChildren() && (c.isDraining() || c.queue().UserMessageCount() > 0) {
+		p.answered.Store(true)
+	} else {
+		c.probeChildren(p)
 	}
 }
 
@@ -191,15 +232,34 @@ func (c *core) endDrain() {
 	unfinished := c.stash.hasMessages() || c.x != nil && c.x.pending.owedReplies() > 0
 	if c.isDraining() {
 		c.x.drain.timer.Stop()
-		for _, t := range c.x.drain.children { // order: any of them is enough
-			select {
-			case <-t.done:
-				unfinished = unfinished || t.unfinished
-			default: // it is not a cell, or had stopped already
-			}
+		if c.x.drain.childrenLeftWork() {
+			unfinished = true
+			c.reportUnfinishedChildren()
 		}
 	}
 	if unfinished && c.stopWaiters != nil {
 		c.stopWaiters.unfinished = true
+	}
+}
+
+func (d *drain) childrenLeftWork() bool {
+	for _, t := range d.children { // order: any of them is enough
+		select {
+		case <-t.done:
+			if t.unfinished {
+				return true
+			}
+		default: // it is not a cell, or had stopped already
+		}
+	}
+	return false
+}
+
+func (c *core) reportUnfinishedChildren() {
+	if c.hasDefaultMailbox() {
+		return
+	}
+	if e, ok := c.custom.Mailbox.(plannedStopper); ok {
+		e.ReportUnfinishedChildren()
 	}
 }

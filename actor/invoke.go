@@ -39,6 +39,9 @@ func (c *core) InvokeUserMessage(msg any) {
 		c.h.handleWatchedTerminated((*pa.Terminated)(m))
 		c.afterCallback()
 		return
+	case *queueEnd:
+		(*queueCheck)(m).reachEnd()
+		return
 	default:
 		c.msg = m
 	}
@@ -192,6 +195,10 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.handleParentsRequest(m.waiter)
 	case drainCheck:
 		c.handleDrainCheck()
+	case *queueCheck:
+		m.run()
+	case *progressProbe:
+		c.answerProbe(m)
 	case *stopWaiter:
 		c.addStopWaiter(m)
 		c.superviseItself()

@@ -15,7 +15,7 @@ import (
 
 // Leave hands off this node's entities, leaves the cluster and stops the node. It returns nil once
 // everything has stopped; [Node.Err] then reports whether the node was removed before its hand-off
-// finished, or has lost a state. If ctx is done first, the node stops immediately, as in a crash, and
+// finished, or has lost a state, queued work or messages. If ctx is done first, the node stops immediately, as in a crash, and
 // Leave returns the context's error. A deadline does not count once the node has left and run its hooks;
 // stopping its services and actors can take 5 s more. It is safe to call Leave more than once, or after
 // the node has stopped. A concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster
@@ -29,8 +29,14 @@ import (
 //   - In-memory entities that no other node takes over stop first, so that their Stopped methods can still
 //     call typed and durable entities. Every leaving node waits for them, for up to three quarters of its
 //     remaining time.
-//   - After the hand-off, the node runs the [HandedOver] hooks. It then spends up to half of its remaining
-//     time sending the messages that are queued for other members.
+//   - After the hand-off, the node runs the [HandedOver] hooks. Its actors then get three quarters of the
+//     remaining time to handle their queued and stashed messages, and to answer the asks that wait for
+//     actor.Go or actor.AskThen. The rest is for the messages that are queued for other members.
+//   - Entities that no other node takes over, as on the last member or in a shutdown, finish their queued
+//     work in the same way before they stop, in half of the remaining time.
+//
+// Timers, an actor's later messages to itself, and messages that keep arriving do not prolong the leave. The
+// actors keep running until the [AfterLeave] hooks have returned, so their Stopped methods cannot reach other nodes.
 //
 // The hand-off itself is never cut short. Leave waits for the handlers of this node's actors and entities,
 // so a handler must call it in a new goroutine. Otherwise the entity is not handed off, and the node stops
@@ -77,13 +83,13 @@ func (n *Node) undrainedSuffix() string {
 	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
 }
 
-// handOffError returns what the services have lost in a leave that the program itself began. After an
-// operator's command they only warn, because a process manager would restart a node that fails.
+// handOffError returns what a leave has lost. After an operator's command to leave, the node only warns,
+// because a process manager would restart a node that fails.
 func (n *Node) handOffError() error {
 	if !isClosed(n.leaveCalled) || n.leaveByCommand {
 		return nil
 	}
-	var errs []error
+	errs := []error{n.unfinishedErr, n.unsentErr}
 	for _, a := range n.attached {
 		if s, ok := a.service.(core.EntityHost); ok {
 			errs = append(errs, s.HandOffError())
@@ -101,7 +107,7 @@ func (n *Node) Close() error {
 
 // leaveWithin bounds the leave in a cluster shutdown, where the last members may have no quorum.
 func (n *Node) leaveWithin(d time.Duration) {
-	ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), d)
+	ctx, cancel := context.WithTimeout(context.Background(), d)
 	defer cancel()
 	if err := n.Leave(ctx); err != nil {
 		n.log.Warn("graceful shutdown failed", "error", err)
@@ -124,8 +130,8 @@ func (n *Node) Down(ctx context.Context, address string) error {
 }
 
 // Shutdown stops the whole cluster. Once the members have agreed to shut down, no node is admitted
-// and no entity is handed off or failed over. Each node stops its entities, runs its leave hooks
-// and stops. Shutdown returns once this node has accepted the request; use [Node.Done] to wait
+// and no entity is handed off or failed over. The nodes let their actors finish their queued work.
+// Each then stops its entities, runs its leave hooks and stops. Shutdown returns once this node has accepted the request; use [Node.Done] to wait
 // until the node has stopped.
 //
 // The request cannot be canceled. Without a quorum, this node keeps the request and stops the

@@ -2,6 +2,8 @@ package clusterd
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -9,17 +11,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/queuedwork"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it
 // travels on the control lane. So a leaving node flushes its send queues first.
-
-const (
-	shortQueue = 32 << 10 // bytes that may be queued even on a healthy link
-	flushPoll  = 10 * time.Millisecond
-	// Queues that have not shrunk for so long have a broken link, or a sender that does not stop.
-	flushStall = time.Second
-)
 
 // deferredAsks is package actor's process of pending asks.
 type deferredAsks interface{ FailDeferred() }
@@ -39,41 +35,24 @@ func (n *Node) awaitClients(ctx context.Context, handedOver time.Time) {
 	clientwait.Wait(ctx, n.sys)
 }
 
-// flushSendQueues waits while the send queues shrink.
-func (n *Node) flushSendQueues(ctx context.Context) {
-	ctx, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout/2, leavetime.Half)
-	defer cancel()
-	least, shrunkAt := n.queuedBytes(), time.Now()
-	for least > shortQueue {
-		if ctx.Err() != nil || time.Since(shrunkAt) >= flushStall {
-			n.log.Warn("leaving with unsent messages, which may be lost", "bytes", n.queuedBytes(),
-				"remedy", "send bulk data with Ask, or raise LeaveTimeout")
-			return
-		}
-		select {
-		case <-time.After(flushPoll):
-		case <-ctx.Done():
-		}
-		if now := n.queuedBytes(); now < least {
-			least, shrunkAt = now, time.Now()
-		}
+// awaitActors lets the actors of this node finish their queued work, in a share of the remaining time.
+func (n *Node) awaitActors(ctx context.Context, share leavetime.Share) {
+	if err := queuedwork.Await(ctx, n.sys, share); err != nil && ctx.Err() == nil && n.unfinishedErr == nil {
+		n.log.Warn("leaving with unfinished work", "error", err, "remedy", "raise LeaveTimeout")
+		n.unfinishedErr = fmt.Errorf("clusterd: leave: %w", err)
 	}
-	// The removal can overtake even a short queue, if its link is slower than the quorum's.
-	ctx, cancelBarrier := context.WithTimeout(ctx, flushStall-time.Since(shrunkAt))
-	defer cancelBarrier()
-	barrier.WaitWithReplies(ctx, n.System())
 }
 
-// queuedBytes sums the send queues to reachable members.
-func (n *Node) queuedBytes() (sum int) {
-	reachable := map[string]bool{}
-	for _, m := range n.View().Members {
-		reachable[m.Address] = m.Reachable
+// errUnsent means that a leave has run out of time while a link still carried its messages.
+var errUnsent = errors.New("clusterd: leave: unsent messages may be lost")
+
+// flushSendQueues waits until the messages that are queued for other nodes have arrived. A node that has failed
+// or stopped reading loses its messages in any case, and does not make the leave fail.
+func (n *Node) flushSendQueues(ctx context.Context) {
+	limited, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout, leavetime.Rest)
+	defer cancel()
+	if err := barrier.WaitWithReplies(limited, n.sys); errors.Is(err, context.DeadlineExceeded) {
+		n.log.Warn("leaving with unsent messages, which may be lost", "remedy", "send bulk data with Ask, or raise LeaveTimeout")
+		n.unsentErr = errUnsent
 	}
-	for _, p := range n.PeerStats() {
-		if reachable[p.Address] {
-			sum += p.Queued
-		}
-	}
-	return sum
 }

@@ -110,12 +110,15 @@ func (n *Node) enterPhase(p Phase) {
 		began := time.Now()
 		n.runTasks(ctx, p, tasks)
 		if p == HandedOver {
+			n.awaitActors(ctx, leavetime.ThreeQuarters)
 			n.failDeferredAsks()
 			n.awaitClients(ctx, began)
 			n.flushSendQueues(ctx)
+			n.budget.Exit()
 		}
 		services.Wait()
 		if p == BeforeLeave {
+			n.finishTogether(ctx)
 			n.stopEntitiesIfLast(ctx)
 		}
 		n.inbox.Put(phaseDone{p}, 0)

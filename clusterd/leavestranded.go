@@ -109,8 +109,8 @@ func (n *Node) notifyCallees() {
 	}
 }
 
-// stopEntitiesIfLast stops the in-memory entities before the node asks to leave, if no other member stays.
-// The last member gets no hand-off: it is removed, and loses its lease, as soon as it asks.
+// stopEntitiesIfLast lets the in-memory entities finish and stops them before the node asks to leave, if no other
+// member stays. The last member gets no hand-off: it is removed, and loses its lease, as soon as it asks.
 func (n *Node) stopEntitiesIfLast(ctx context.Context) {
 	self := n.self()
 	stays := func(m Member) bool {
@@ -119,6 +119,7 @@ func (n *Node) stopEntitiesIfLast(ctx context.Context) {
 	if !n.MayAct() || slices.ContainsFunc(n.View().Members, stays) {
 		return
 	}
+	n.awaitActors(ctx, leavetime.Half)
 	ctx, cancel := context.WithDeadline(ctx, n.strandedDeadline(time.Now()))
 	defer cancel()
 	for _, a := range n.attached {

@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/remote"
@@ -113,6 +114,10 @@ func (n *Node) handlePacket(p packet) {
 	}
 	if p.service == strandedService {
 		n.stranded.stopped[p.from] = true
+		return
+	}
+	if p.service == finishedService {
+		n.finished.add(p.from, p.payload)
 		return
 	}
 	if p.service != memberService {
@@ -498,11 +503,17 @@ func (n *Node) runRemainingPhases() {
 	ctx, cancel := n.haltContext()
 	defer cancel()
 	n.budget.SetOverdue(time.Time{})
-	p := AfterLeave
+	p, flushed := AfterLeave, n.phases.reached(HandedOver)
 	if n.leftGracefully {
 		p = BeforeLeave
 	}
 	for ; p < phaseCount && !n.halted(); p++ {
+		if p == AfterLeave {
+			if n.leaving && n.err == nil && !flushed && !n.entitiesStuck {
+				n.awaitActors(ctx, leavetime.Half) // for what the entities have told them when they stopped
+			}
+			n.budget.Exit()
+		}
 		if tasks := n.phases.begin(p); len(tasks) > 0 {
 			n.runTasks(ctx, p, tasks)
 		}

@@ -163,6 +163,9 @@ type stopState struct {
 	leaveByCommand bool  // an operator began the leave; read once leaveCalled is closed
 	leaveFailure   error // the fault that began the leave, or nil; read once leaveCalled is closed
 	entitiesStuck  bool  // stopEntitiesIfLast timed out; read once the phases have ended
+	finished       finishedRounds
+	unfinishedErr  error // see awaitActors; owned by the current phase
+	unsentErr      error // see flushSendQueues; owned by the current phase
 	ranAllPhases   bool  // no halt has skipped or canceled a hook; read once done is closed
 }
 
@@ -360,6 +363,7 @@ func (n *Node) newCore(self member.Node, former core.RejoinState) (*core.Core, e
 func (n *Node) registerHandlers(r *remote.Remote) {
 	n.registerHandler(r, memberService)
 	n.registerHandler(r, strandedService)
+	n.registerHandler(r, finishedService)
 	for _, a := range n.attached {
 		n.registerHandler(r, a.name)
 	}
@@ -535,11 +539,12 @@ func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 // was removed and does not rejoin (see Config.StopWhenRemoved).
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Err returns [ErrRemoved] if the node stopped because it was removed. After a leave, it returns an error if
-// the Snapshot of an entity failed, so that a state was lost which another node would have taken over. That
-// applies only if a signal or a call on this node began the leave; after a command of pandoctl, the node only
-// logs the loss. If the node has left because its disk kept failing, as described in package admin, the error
-// wraps that of the disk. Otherwise Err returns nil, as it does while Done is not yet closed.
+// Err returns [ErrRemoved] if the node stopped because it was removed. After a leave or a cluster shutdown, it
+// returns an error if time ran out before the actors had finished their queued work or their messages had
+// arrived, or if the Snapshot of an entity failed, so that a state was lost which another node would have taken
+// over. After "pandoctl leave" the node only logs such a loss, because a process manager would restart it. If the
+// node has left because its disk kept failing, as described in package admin, the error wraps that of the disk.
+// Otherwise Err returns nil, as it does while Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil

@@ -60,8 +60,8 @@ func watchSignals(ctx context.Context, signals <-chan os.Signal) (first context.
 // Run blocks until the node stops, and is usually the last call in main. On SIGINT or SIGTERM, or
 // when ctx is done, the node leaves gracefully within Config.LeaveTimeout. A second signal stops it
 // immediately. Run returns [context.DeadlineExceeded] if the leave timed out, [ErrInterrupted]
-// after a second signal, and otherwise the result of [Node.Err], which reports a state that could
-// not move, or a disk that kept failing.
+// after a second signal, and otherwise the result of [Node.Err], which reports unfinished work, unsent
+// messages, a state that could not move, or a disk that kept failing.
 //
 // Run does not handle SIGHUP, which many programs use to reload their configuration. An unhandled
 // SIGHUP terminates the process like a crash. To leave gracefully when the terminal is closed, pass

@@ -2,6 +2,7 @@ package app
 
 import (
 	"container/list"
+	"context"
 	"io"
 	"log/slog"
 	"net"
@@ -17,16 +18,18 @@ type limitedListener struct {
 	limit int
 	log   *slog.Logger // throttled
 
-	mu   sync.Mutex
-	open int
-	idle list.List // the *limitedConn without a request in progress, longest idle first
+	mu       sync.Mutex
+	open     int
+	idle     list.List             // the *limitedConn without a request in progress, longest idle first
+	hijacked map[*limitedConn]bool // the open ones; nil until there is one
 }
 
 // limitedConn counts toward its listener's limit until it is closed. The listener's mu guards its state.
 type limitedConn struct {
 	net.Conn
 	listener *limitedListener
-	idle     *list.Element // nil while it is in use
+	cancel   context.CancelFunc // of its requests; see [connContext]
+	idle     *list.Element      // nil while it is in use
 	closed   bool
 }
 
@@ -72,6 +75,11 @@ func (l *limitedListener) trackState(conn net.Conn, state http.ConnState) {
 		c.leaveIdle()
 	case state == http.StateIdle && !c.closed && c.idle == nil:
 		c.idle = l.idle.PushBack(c)
+	case state == http.StateHijacked && !c.closed:
+		if l.hijacked == nil {
+			l.hijacked = map[*limitedConn]bool{}
+		}
+		l.hijacked[c] = true
 	}
 }
 
@@ -81,6 +89,7 @@ func (c *limitedConn) Close() error {
 	if !c.closed {
 		c.closed = true
 		c.listener.open--
+		delete(c.listener.hijacked, c)
 		c.leaveIdle()
 	}
 	c.listener.mu.Unlock()

@@ -25,13 +25,14 @@ const (
 	readTimeout       = time.Minute
 	// idleTimeout exceeds that of common load balancers, which must be the side that closes a connection.
 	idleTimeout = 11 * time.Minute
-	// streamGrace lets a handler end its event stream in its own way, as those of package entityhttp do.
+	// streamGrace lets a handler end its event stream or hijacked connection in its own way, as those of
+	// package entityhttp do.
 	streamGrace = time.Second
 )
 
 // httpServer serves the handler of Config.HTTP. Without a listener it does nothing.
 type httpServer struct {
-	listener net.Listener
+	listener *limitedListener
 	server   http.Server
 	routes   atomic.Pointer[http.Handler] // nil until route has succeeded
 	failed   chan error
@@ -49,12 +50,16 @@ func (c *Config) listenHTTP() (*httpServer, error) {
 		return nil, err
 	}
 	c.HTTPAddress = listener.Addr().String()
-	limited := &limitedListener{Listener: listener, limit: fdlimit.Process().Clients(), log: throttle.Logger(c.log())}
+	return newHTTPServer(listener, c.log()), nil
+}
+
+func newHTTPServer(listener net.Listener, log *slog.Logger) *httpServer {
+	limited := &limitedListener{Listener: listener, limit: fdlimit.Process().Clients(), log: throttle.Logger(log)}
 	return &httpServer{listener: limited, failed: make(chan error, 1), server: http.Server{
-		ConnState:         limited.trackState,
+		ConnState: limited.trackState, ConnContext: connContext,
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, IdleTimeout: idleTimeout,
-		ErrorLog: slog.NewLogLogger(c.log().Handler(), slog.LevelError),
-	}}, nil
+		ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelError),
+	}}
 }
 
 // route obtains the program's handler.
@@ -90,7 +95,7 @@ func (s *httpServer) serve(node *clusterd.Node, c *Config) {
 	}
 	s.limitShutdown(c.Cluster.LeaveTimeout / 2)
 	node.OnLeave(clusterd.BeforeLeave, "http", func(ctx context.Context) error { return s.shutDownIfLast(ctx, node, c.Admin.Drain) })
-	node.OnLeave(clusterd.HandedOver, "http", s.server.Shutdown)
+	node.OnLeave(clusterd.HandedOver, "http", s.shutDown)
 	s.running.Go(func() {
 		if err := s.server.Serve(s.listener); !errors.Is(err, http.ErrServerClosed) {
 			s.failed <- fmt.Errorf("serve HTTP: %w", err)
@@ -127,6 +132,12 @@ func (s *httpServer) shutDownIfLast(ctx context.Context, node *clusterd.Node, dr
 	if hasSuccessor(ctx, node) {
 		return nil
 	}
+	return s.shutDown(ctx)
+}
+
+// shutDown finishes the requests, and then ends the hijacked connections.
+func (s *httpServer) shutDown(ctx context.Context) error {
+	defer s.listener.endHijacked(ctx)
 	return s.server.Shutdown(ctx)
 }
 
@@ -153,5 +164,6 @@ func (s *httpServer) close() {
 	if s.listener != nil {
 		_, _ = s.server.Close(), s.listener.Close() // both may be closed already
 		s.running.Wait()
+		s.listener.closeHijacked()
 	}
 }

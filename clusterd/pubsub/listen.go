@@ -23,7 +23,8 @@ var ErrSlowReader = topics.ErrSlowReader
 //
 // The subscription ends when the loop exits or ctx is done, so cancel ctx if the loop may never
 // run. Unless the loop exits early, its last iteration has an error: the cause of ctx,
-// clusterd.ErrStopped, [ErrSlowReader], or actor.ErrMessageType for a message that is not an M.
+// clusterd.ErrStopped, [ErrSlowReader], or actor.ErrMessageType for a message that is not an M. The
+// error is clusterd.ErrStopped as soon as this node leaves its cluster, after the clusterd.HandedOver hooks.
 func (t Topic[M]) Listen(ctx context.Context, n *clusterd.Node, opts ...Option) (iter.Seq2[M, error], error) {
 	return topics.Listen[M](ctx, topics.Source{
 		System:  n.System(),

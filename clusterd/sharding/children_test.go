@@ -19,7 +19,7 @@ func TestChildrenOfAMovingEntityFinishTheirQueues(t *testing.T) {
 		min, max int64
 	}{
 		"short queue": {10 * time.Millisecond, 100, 100},
-		"time limit":  {time.Second, 5, 8},
+		"time limit":  {time.Second, 6, 13},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var handled atomic.Int64

@@ -53,6 +53,10 @@
 // continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move
 // also waits up to five seconds for work started with actor.Go.
 //
+// The children of an entity that moves or is passivated finish their queued messages first, for as long as
+// one of them finishes a message every five seconds. A leave gives them three quarters of its remaining time, and
+// fails if that is not enough.
+//
 // Inside an entity, Context.Self refers only to its current actor on this node. Give other actors a
 // [Ref], which follows the entity when it moves.
 //

@@ -59,10 +59,11 @@ func (s *service) HandOffError() error {
 	if !s.stopsGracefully.Load() {
 		return nil
 	}
+	errs := []error{s.tokens.TakeSnapshotError(), s.tokens.ChildrenError(), s.last.err}
 	if s.tokens.TimedOut() || s.unconfirmed.Load() {
-		return errors.Join(s.tokens.TakeSnapshotError(), errUnconfirmed)
+		errs = append(errs, errUnconfirmed)
 	}
-	return s.tokens.TakeSnapshotError()
+	return errors.Join(errs...)
 }
 
 func (s *service) awaitsSuccessor(inGrace bool) bool {

@@ -44,6 +44,7 @@ type service struct {
 	shutdown bool      // the whole cluster stops
 	closed   closedSlots
 	inputs   inputs
+	last     lastReleases
 
 	underused atomic.Pointer[[]placement.Underuse] // as of the last report of the load
 
@@ -163,6 +164,7 @@ func (s *service) Leaving() {
 	s.dueAt = now.Add(leavetime.Of(s.node.System()).Allow(now, leavetime.NoLimit, leavetime.Rest))
 	s.hurryAt = s.dueAt.Add(-hurryPeriod)
 	s.tokens.Leaving()
+	s.tokens.StopChildrenAt(now.Add(s.dueAt.Sub(now) / 4 * 3))
 	s.maybeReportDrained(now)
 }
 
@@ -185,6 +187,7 @@ func (s *service) Tick(now time.Time) time.Time {
 		s.updateMoveLimit(in.Kind)
 		s.step(in)
 	}
+	s.resumeReleases()
 	stalled, checkAt := s.tokens.CheckReleases(now)
 	for _, in := range append(stalled, slow...) {
 		s.step(in)
@@ -214,6 +217,8 @@ func (s *service) Tick(now time.Time) time.Time {
 // the next incarnation begins without any.
 func (s *service) Removed(ctx context.Context) error {
 	s.tokens.LogDiscarded(s.tokens.Kinds()...)
+	s.last.end()
+	s.last = lastReleases{}
 	err := s.tokens.Reset(ctx)
 	s.closed.discard()
 	s.inputs.take()
@@ -225,6 +230,7 @@ func (s *service) Removed(ctx context.Context) error {
 
 // Stop ends the entities.
 func (s *service) Stop(ctx context.Context) {
+	s.last.end()
 	if err := s.tokens.Stop(ctx); err != nil {
 		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
 	}
@@ -274,6 +280,9 @@ func (s *service) apply(a placement.Action) {
 		if p.Left == 0 {
 			s.tokens.LogDiscarded(p.Kind)
 		}
+		return
+	}
+	if r, ok := a.(placement.Release); ok && s.postponeRelease(r) {
 		return
 	}
 	if in := s.tokens.Apply(a); in != nil && !in.Slots.Empty() {

@@ -40,7 +40,7 @@ type EntityHost interface {
 	// whether all entities have stopped before ctx ended.
 	StopEntities(ctx context.Context) bool
 	// HandOffError is called after Stop. It returns an error if a state could not be saved for another
-	// host since FinishWork was called.
+	// host, or queued work was dropped, since FinishWork was called.
 	HandOffError() error
 }
 

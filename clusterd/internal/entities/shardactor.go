@@ -37,11 +37,22 @@ type shardActor struct {
 // the actor. That leaves the actor consistent, and it resumes.
 func spawnShardActor(s *shard) (err error) {
 	sa := &shardActor{shard: s}
-	resume := actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Resume() })
-	options := append(shardpool.Options(s.rt.sys), actor.WithSupervisor(resume))
+	options := append(shardpool.Options(s.rt.sys), actor.WithSupervisor(shardSupervisor{}))
 	s.mailbox, err = actor.Spawn(s.rt.sys, "", func() actor.Behavior[any] { return sa }, options...)
 	return err
 }
+
+// shardSupervisor supervises the actor of a shard.
+type shardSupervisor struct{}
+
+// Package actor finds this method by type assertion.
+var _ interface{ SupervisesService() } = shardSupervisor{}
+
+// Decide implements actor.Supervisor.
+func (shardSupervisor) Decide(actor.Fault) actor.Decision { return actor.Resume() }
+
+// SupervisesService keeps a leave from waiting for the actor, since the shard has its own hand-off.
+func (shardSupervisor) SupervisesService() {}
 
 // Receive handles one signal.
 func (sa *shardActor) Receive(c *actor.Context[any], signal any) error {

@@ -33,6 +33,9 @@ type Budget struct {
 	timeout time.Duration
 	reserve time.Duration // for the steps that follow a wait, above all the removal
 
+	exiting context.Context
+	exit    context.CancelFunc
+
 	mu        sync.Mutex
 	deadline  time.Time // the earliest that a caller of Leave has given; zero = none
 	overdueAt time.Time // when the other members stop waiting for this one; zero = they do not wait
@@ -42,6 +45,7 @@ type Budget struct {
 func Install(sys *actor.System, leaveTimeout, heartbeat time.Duration) *Budget {
 	// A removal takes a few round trips, and a heartbeat interval is longer than one.
 	b := &Budget{timeout: leaveTimeout, reserve: min(leaveTimeout/10, 10*heartbeat)}
+	b.exiting, b.exit = context.WithCancel(context.Background())
 	sys.Proto().Extensions.Register(b)
 	return b
 }
@@ -51,7 +55,7 @@ func Of(sys *actor.System) *Budget {
 	if b, ok := sys.Proto().Extensions.Get(extensionID).(*Budget); ok {
 		return b
 	}
-	return &Budget{timeout: NoLimit}
+	return &Budget{timeout: NoLimit, exiting: context.Background()}
 }
 
 // Timeout returns the node's LeaveTimeout.
@@ -73,6 +77,12 @@ func (b *Budget) SetOverdue(at time.Time) {
 	defer b.mu.Unlock()
 	b.overdueAt = at
 }
+
+// Exit records that the node has finished its last wait as a member, and is about to be removed.
+func (b *Budget) Exit() { b.exit() }
+
+// Exiting returns a context that is done once [Budget.Exit] was called.
+func (b *Budget) Exiting() context.Context { return b.exiting }
 
 // Allow returns how long a wait that begins at start may take: its own limit or its share of the remaining
 // time, whichever is less. It leaves the reserve to the later steps, but may always take a quarter.

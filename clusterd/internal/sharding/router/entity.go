@@ -82,7 +82,6 @@ var _ interface {
 	LogAttrs() []any
 	MayBeReplaced() bool
 	Postpone(any) bool
-	StopIsPlanned() bool
 } = (*entity)(nil)
 
 // RegisterHandlers puts the entity between the mailbox and the actor.

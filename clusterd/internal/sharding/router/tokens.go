@@ -47,6 +47,7 @@ type Tokens struct {
 	unordered    atomic.Bool // see [Tokens.TimedOut]
 	watchdog     watchdog
 	failedStarts failedStarts
+	children     childrenInLeave
 	snapshotErr  atomic.Pointer[error] // see [Tokens.TakeSnapshotError]
 
 	// Owned by the node's goroutine.
