@@ -51,7 +51,7 @@ var errUnsent = errors.New("clusterd: leave: unsent messages may be lost")
 func (n *Node) flushSendQueues(ctx context.Context) {
 	limited, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout, leavetime.Rest)
 	defer cancel()
-	if err := barrier.WaitWithReplies(limited, n.sys); errors.Is(err, context.DeadlineExceeded) {
+	if barrier.WaitWithReplies(limited, n.sys); limited.Err() != nil && ctx.Err() == nil {
 		n.log.Warn("leaving with unsent messages, which may be lost", "remedy", "send bulk data with Ask, or raise LeaveTimeout")
 		n.unsentErr = errUnsent
 	}

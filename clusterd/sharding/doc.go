@@ -37,8 +37,8 @@
 // # Rebalancing
 //
 // Slots move automatically, a few at a time, when a node joins or leaves. With Settings.Rebalance, they
-// also move when some nodes are much busier than others. An entity finishes its current message and stops, and its queued
-// messages are forwarded in order. Its state moves with it if the behavior embeds [Movable] or
+// also move when some nodes are much busier than others. An entity finishes its current message and stops,
+// and its queued messages are forwarded in order. Its state moves with it if the behavior embeds [Movable] or
 // implements [Mover]; otherwise it starts with empty state. When a node is removed without leaving
 // gracefully, its entities start on other nodes with empty state.
 //

@@ -585,7 +585,7 @@ func fuzzInput(op, a, b, c byte) Input {
 		Inventory{}, Claims{Kinds: []Claim{{"room", set, spans}}}, Issue{"room", set}, IssueAck{"room"},
 		Part{ID: uint64(b % 4), Kind: "room", Epoch: Epoch(c) << 18, Slots: set, Index: uint32(a % 3), Count: uint32(b % 4), Data: []byte{a, b, c}},
 		PartAck{ID: uint64(b % 4), Index: uint32(a % 3), All: c%2 == 0}, HandOffDone{ID: uint64(b % 4)},
-		Plan{"room", uint32(b), spans, whole, a%4 > 1}, PlanAck{"room", uint32(b), uint32(c), spans}, FetchPlans{},
+		Plan{"room", uint32(b), spans, whole}, PlanAck{"room", uint32(b), uint32(c), spans}, FetchPlans{},
 		LoadReport{"room", uint64(b), []Load{{uint16(a), uint32(c)}}}, Correction{"room", spans}, Leave{[]Correction{{"room", spans}}}, LeaveAck{},
 		Pins{"room", set},
 	}
