@@ -80,7 +80,7 @@ func TestHungEntitiesDoNotStallAJoin(t *testing.T) {
 }
 
 func TestRebalanceWithSlowEntitiesLosesNothing(t *testing.T) {
-	runWorkers(t, 2, func(w *workers) {
+	runWorkersWith(t, 2, byLoad, func(w *workers) {
 		ids := w.idsOn(2, 4)
 		for _, id := range ids {
 			w.send(id, "sleep", "70s")

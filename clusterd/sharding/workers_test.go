@@ -39,6 +39,10 @@ type workers struct {
 }
 
 func runWorkers(t *testing.T, nodes int, f func(w *workers), opts ...sharding.Option) {
+	runWorkersWith(t, nodes, sharding.Settings{}, f, opts...)
+}
+
+func runWorkersWith(t *testing.T, nodes int, settings sharding.Settings, f func(w *workers), opts ...sharding.Option) {
 	w := &workers{added: map[string][]string{}, running: map[string]*clusterd.Node{}}
 	w.kind = actor.NewKind("worker", func(id string) actor.Behavior[command] { return &worker{w: w, id: id} })
 	log := slog.New(slog.NewTextHandler(eachLine(func(line string) {
@@ -47,7 +51,7 @@ func runWorkers(t *testing.T, nodes int, f func(w *workers), opts ...sharding.Op
 		w.lines = append(w.lines, line)
 	}), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	clustertest.Run(t, nodes, func(int) clusterd.Config {
-		return clusterd.Config{Logger: log, Services: []clusterd.Service{sharding.Host(w.kind, opts...), client.Gateway()}}
+		return clusterd.Config{Logger: log, Services: []clusterd.Service{sharding.Host(w.kind, opts...), settings, client.Gateway()}}
 	}, func(k *clustertest.Kit) {
 		w.Kit, w.unblock = k, make(chan struct{})
 		defer close(w.unblock)

@@ -19,6 +19,8 @@ var removed = []string{
 	"pando.durable.v1.Charter:8",
 	// The release reads this only to shrink shards.
 	"pando.durable.v1.Census:3",
+	// The release sets this only in plans by load under the default settings, which no longer exist.
+	"pando.sharding.v1.Plan:5",
 	// These carried the snapshots of shards that were not in rows.
 	"pando.groups.v1.Part", "pando.groups.v1.Got", "pando.groups.v1.Item:4", "pando.groups.v1.Item:5",
 	// The messages of package wide read the same bytes.

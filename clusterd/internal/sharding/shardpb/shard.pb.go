@@ -606,7 +606,6 @@ type Plan struct {
 	Number        uint32                 `protobuf:"varint,2,opt,name=number,proto3" json:"number,omitempty"`
 	Now           *Spans                 `protobuf:"bytes,3,opt,name=now,proto3" json:"now,omitempty"`
 	Target        *Spans                 `protobuf:"bytes,4,opt,name=target,proto3" json:"target,omitempty"`
-	KeepPinned    bool                   `protobuf:"varint,5,opt,name=keep_pinned,json=keepPinned,proto3" json:"keep_pinned,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -667,13 +666,6 @@ func (x *Plan) GetTarget() *Spans {
 		return x.Target
 	}
 	return nil
-}
-
-func (x *Plan) GetKeepPinned() bool {
-	if x != nil {
-		return x.KeepPinned
-	}
-	return false
 }
 
 type Planned struct {
@@ -848,7 +840,7 @@ func (x *Report) GetMessages() []uint32 {
 	return nil
 }
 
-// Pins lists the slots of the sender that must not move by load.
+// Pins lists the slots of the sender that move only when it leaves.
 type Pins struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
@@ -1807,14 +1799,12 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x04runs\x18\x02 \x03(\x04R\x04runs\"2\n" +
 	"\x04Node\x12\x18\n" +
 	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x10\n" +
-	"\x03uid\x18\x02 \x01(\x04R\x03uid\"\xb1\x01\n" +
+	"\x03uid\x18\x02 \x01(\x04R\x03uid\"\x96\x01\n" +
 	"\x04Plan\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12*\n" +
 	"\x03now\x18\x03 \x01(\v2\x18.pando.sharding.v1.SpansR\x03now\x120\n" +
-	"\x06target\x18\x04 \x01(\v2\x18.pando.sharding.v1.SpansR\x06target\x12\x1f\n" +
-	"\vkeep_pinned\x18\x05 \x01(\bR\n" +
-	"keepPinned\"u\n" +
+	"\x06target\x18\x04 \x01(\v2\x18.pando.sharding.v1.SpansR\x06targetJ\x04\b\x05\x10\x06\"u\n" +
 	"\aPlanned\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06number\x18\x02 \x01(\rR\x06number\x12\x12\n" +
