@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -51,8 +52,12 @@ var errUnsent = errors.New("clusterd: leave: unsent messages may be lost")
 func (n *Node) flushSendQueues(ctx context.Context) {
 	limited, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout, leavetime.Rest)
 	defer cancel()
-	if barrier.WaitWithReplies(limited, n.sys); limited.Err() != nil && ctx.Err() == nil {
-		n.log.Warn("leaving with unsent messages, which may be lost", "remedy", "send bulk data with Ask, or raise LeaveTimeout")
+	err := barrier.WaitWithReplies(limited, n.sys)
+	isStalled := func(m Member) bool { return m.Reachable && barrier.Stalled(n.sys, m.Address) }
+	if errors.Is(err, context.DeadlineExceeded) {
 		n.unsentErr = errUnsent
+	} else if !errors.Is(err, barrier.ErrStalled) || !slices.ContainsFunc(n.otherUpMembers(), isStalled) {
+		return
 	}
+	n.log.Warn("leaving with unsent messages, which may be lost", "remedy", "send bulk data with Ask, or raise LeaveTimeout")
 }
