@@ -23,9 +23,9 @@ import (
 // another host took over, clusterd.Node.Run and Err also return the error, so that a script stops a deploy
 // after one node.
 //
-// By default, load moves only the entities of kinds that keep their state. On each node, a kind
-// stops counting as one when any of its entities lacks Mover, calls Become or fails its Snapshot. If
-// a join or leave discards states, the old node logs one warning with the kind and the count. A
+// Only a leave moves the running entities of a kind that would lose its state; see the package's section
+// Rebalancing. On each node, that is so once an entity of the kind lacks Mover, calls Become or fails its
+// Snapshot. If a move discards states, the old node logs one warning with the kind and the count. A
 // behavior that has nothing to lose can avoid both by returning nil from Snapshot, although the
 // last member of a cluster may still count it.
 //
