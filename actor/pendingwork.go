@@ -34,11 +34,11 @@ func (c *core) AwaitsResults() bool {
 	return c.stash.hasMessages() && c.x.pending.callbacks > 0
 }
 
-// HasAttachments reports whether the actor has set a timer, or has watches, children, or watchers such as a
-// topic. Its mailbox calls it, on the actor's goroutine.
+// HasAttachments reports whether the actor has set a timer, or has watches or children. Its mailbox calls
+// it, on the actor's goroutine.
 func (c *core) HasAttachments() bool {
 	x := c.x
-	return x != nil && (x.timers != nil || len(x.watched) > 0 || !x.children.Empty() || !x.watchers.Empty())
+	return x != nil && (x.timers != nil || len(x.watched) > 0 || !x.children.Empty())
 }
 
 // PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered

@@ -114,7 +114,7 @@ func (n *Node) enterPhase(p Phase) {
 			n.failDeferredAsks()
 			n.awaitClients(ctx, began)
 			n.flushSendQueues(ctx)
-			n.budget.Exit()
+			n.budget.Exit(ErrStopped)
 		}
 		services.Wait()
 		if p == BeforeLeave {

@@ -512,7 +512,7 @@ func (n *Node) runRemainingPhases() {
 			if n.leaving && n.err == nil && !flushed && !n.entitiesStuck {
 				n.awaitActors(ctx, leavetime.Half) // for what the entities have told them when they stopped
 			}
-			n.budget.Exit()
+			n.budget.Exit(ErrStopped)
 		}
 		if tasks := n.phases.begin(p); len(tasks) > 0 {
 			n.runTasks(ctx, p, tasks)

@@ -68,6 +68,10 @@ func (p *proxy) drain(ctx context.Context) {
 
 // PostUserMessage queues a message, or makes it a dead letter.
 func (p *proxy) PostUserMessage(msg any) {
+	if _, internal := msg.(mailbox.Exempt); internal { // it never reaches Receive
+		p.ClosableMailbox.PostUserMessage(msg)
+		return
+	}
 	if p.queued.Load() > defaultQueueBytes {
 		p.sys.DeadLetter(p.to, nil, msg, actor.ErrMailboxFull)
 		return

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
@@ -30,6 +31,8 @@ func (t Topic[M]) Listen(ctx context.Context, n *clusterd.Node, opts ...Option) 
 		System:  n.System(),
 		JSON:    t.json,
 		Stopped: clusterd.ErrStopped,
+		// Other nodes stop publishing to a node that they have removed, although its actors still run.
+		Interrupted: leavetime.Of(n.System()).Exiting,
 		Subscribe: func(who actor.Ref[any]) error {
 			if _, _, err := NewTopic[any](t.name).subscribe(n, who, opts); err != nil {
 				return err

@@ -107,6 +107,7 @@ func (t Topic[M]) subscribe(n *clusterd.Node, who actor.Ref[M], opts []Option) (
 		return nil, "", fmt.Errorf("%w: %s", ErrNotLocal, s.ref)
 	}
 	if owner, convert, ok := router.SubscriberOf(h.sys, pid); ok {
+		owner.NoteSubscription()
 		b := &binding{convert: convert, decoder: t.decoder()}
 		if convert != nil {
 			b.adapter = pid

@@ -34,7 +34,7 @@ var ErrStalled = errors.New("barrier: a peer makes no progress")
 // Wait blocks until the tells, asks, publications and replies to actors that sys has sent so far were handed
 // to their receivers on other nodes. On a leaving node, it takes at most three quarters of the remaining time.
 func Wait(ctx context.Context, sys *actor.System) error {
-	ctx, cancel := leavetime.Of(sys).WithTimeout(ctx, leavetime.NoLimit, leavetime.ThreeQuarters)
+	ctx, cancel := leavetime.Of(sys).ForOrder(ctx)
 	defer cancel()
 	return wait(ctx, sys, false)
 }

@@ -34,7 +34,7 @@ type Budget struct {
 	reserve time.Duration // for the steps that follow a wait, above all the removal
 
 	exiting context.Context
-	exit    context.CancelFunc
+	exit    context.CancelCauseFunc
 
 	mu        sync.Mutex
 	deadline  time.Time // the earliest that a caller of Leave has given; zero = none
@@ -45,7 +45,7 @@ type Budget struct {
 func Install(sys *actor.System, leaveTimeout, heartbeat time.Duration) *Budget {
 	// A removal takes a few round trips, and a heartbeat interval is longer than one.
 	b := &Budget{timeout: leaveTimeout, reserve: min(leaveTimeout/10, 10*heartbeat)}
-	b.exiting, b.exit = context.WithCancel(context.Background())
+	b.exiting, b.exit = context.WithCancelCause(context.Background())
 	sys.Proto().Extensions.Register(b)
 	return b
 }
@@ -79,14 +79,18 @@ func (b *Budget) SetOverdue(at time.Time) {
 }
 
 // Exit records that the node has finished its last wait as a member, and is about to be removed.
-func (b *Budget) Exit() { b.exit() }
+func (b *Budget) Exit(cause error) { b.exit(cause) }
 
-// Exiting returns a context that is done once [Budget.Exit] was called.
+// Exiting returns a context that ends with the cause given to [Budget.Exit].
 func (b *Budget) Exiting() context.Context { return b.exiting }
 
 // Allow returns how long a wait that begins at start may take: its own limit or its share of the remaining
 // time, whichever is less. It leaves the reserve to the later steps, but may always take a quarter.
 func (b *Budget) Allow(start time.Time, limit time.Duration, share Share) time.Duration {
+	return b.allow(start, limit, share, b.reserve)
+}
+
+func (b *Budget) allow(start time.Time, limit time.Duration, share Share, reserve time.Duration) time.Duration {
 	b.mu.Lock()
 	end := earliest(b.deadline, b.overdueAt)
 	b.mu.Unlock()
@@ -94,7 +98,7 @@ func (b *Budget) Allow(start time.Time, limit time.Duration, share Share) time.D
 		return limit
 	}
 	left := min(max(end.Sub(start), 0), NoLimit)
-	return min(limit, time.Duration(float64(left)*float64(share)), max(left-b.reserve, left/4))
+	return min(limit, time.Duration(float64(left)*float64(share)), max(left-reserve, left/4))
 }
 
 // earliest treats the zero time as never.
@@ -108,6 +112,13 @@ func earliest(a, b time.Time) time.Time {
 // WithTimeout returns a context for a wait that begins now; see [Budget.Allow].
 func (b *Budget) WithTimeout(ctx context.Context, limit time.Duration, share Share) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, b.Allow(time.Now(), limit, share))
+}
+
+// ForOrder returns a context for a wait that keeps messages in order, and holds up a move meanwhile. It takes at
+// most three quarters of the remaining time. It also leaves two more reserves, because a lost state or a leave
+// that ends like a crash is worse than a reordering.
+func (b *Budget) ForOrder(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, b.allow(time.Now(), NoLimit, ThreeQuarters, 3*b.reserve))
 }
 
 // WithinHook shortens a hook's context by a tenth, for a wait that may end without success. The node would

@@ -10,7 +10,6 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/mailbox"
 )
 
@@ -29,7 +28,7 @@ const (
 type Source struct {
 	System  *actor.System
 	JSON    bool  // messages arrive as JSON
-	Stopped error // reported when System closes, or its node leaves
+	Stopped error // reported when System closes
 	// Subscribe subscribes the actor until it stops, and waits for confirmation.
 	Subscribe func(actor.Ref[any]) error
 	// Interrupted is called after Subscribe. The loop ends with the cause of its result. It may be nil.
@@ -49,9 +48,6 @@ func Listen[M any](ctx context.Context, src Source) (iter.Seq2[M, error], error)
 		return nil, fmt.Errorf("%w: %w", src.Stopped, err)
 	}
 	context.AfterFunc(life, func() { src.System.Proto().Root.Stop(ref.PID()) })
-	// Other nodes stop publishing to a node that they have removed, although its actors still run.
-	unregister := context.AfterFunc(leavetime.Of(src.System).Exiting(), func() { end(src.Stopped) })
-	context.AfterFunc(life, func() { unregister() })
 	if err := src.Subscribe(ref); err != nil {
 		end(err)
 		return nil, err

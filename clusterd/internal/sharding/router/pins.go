@@ -47,6 +47,14 @@ func (e *entity) pinIfAttached() {
 	}
 }
 
+// NoteSubscription is [entity.pinIfAttached] for a subscription, which the actor does not know. Any goroutine may
+// call it.
+func (s Subscriber) NoteSubscription() {
+	if k := s.entity.queue.slot.host; k.hasEmpty.Load() {
+		k.losesState.Store(true)
+	}
+}
+
 // Pins returns the pinned slots of every kind that runs here.
 func (t *Tokens) Pins() (all []placement.Pins) {
 	pinned := t.filterSlotsByKind((*slot).isPinned)

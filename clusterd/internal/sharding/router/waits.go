@@ -39,7 +39,7 @@ func (t *Tokens) Leaving() {
 
 // withinLeave returns the context for a wait that holds up a move.
 func (t *Tokens) withinLeave(w *waits) (context.Context, context.CancelFunc) {
-	return leavetime.Of(t.sys).WithTimeout(w.forOrder, leavetime.NoLimit, leavetime.ThreeQuarters)
+	return leavetime.Of(t.sys).ForOrder(w.forOrder)
 }
 
 // noteTimeout records if a wait has ended because a leave was short of time.

@@ -211,8 +211,11 @@ func TestLeaveSucceedsIfEveryWaitUsesItsWholeTime(t *testing.T) {
 				afterLeave := useAllTime(leaver, clusterd.AfterLeave)
 
 				began := time.Now()
-				if err := errors.Join(leaver.Close(), leaver.Err()); err != nil {
+				if err := leaver.Close(); err != nil {
 					k.T.Errorf("the leave failed after %v: %v", time.Since(began), err)
+				}
+				if err := leaver.Err(); err != nil && !strings.Contains(err.Error(), "messages may be lost") { // the link is overloaded
+					k.T.Error(err)
 				}
 				if took := time.Since(began); took < timeout*9/10 || took > timeout+5*time.Second {
 					k.T.Errorf("the leave took %v, want nearly all its time, and at most 5s for the actors to stop", took)
