@@ -18,9 +18,9 @@ var (
 	ErrNoHome = router.ErrNoHome
 
 	// ErrFull means that too many messages are buffered for unavailable slots, that the entity's queue
-	// has reached [MaxQueue], or that its node is near its memory limit (see [actor.System]) and the
-	// entity has a backlog or is not running. The message was not handled and is safe to retry. It
-	// matches actor.ErrMailboxFull.
+	// has reached [MaxQueue], that it is overloaded and would not reply in time, or that its node is near
+	// its memory limit (see [actor.System]) and it has a backlog or is not running. The message was not
+	// handled and is safe to retry. It matches actor.ErrMailboxFull.
 	ErrFull = router.ErrFull
 
 	// ErrStopped means that this node no longer hosts entities, or that the hosting node lost the
