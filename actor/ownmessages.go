@@ -14,9 +14,6 @@ type typedHandler interface {
 	handleAndReplay(msg any)
 }
 
-// The router of entities finds this method by type assertion.
-var _ interface{ CheckOwn(msg any) error } = (*core)(nil)
-
 // CheckOwn is [System.CheckType] for a message to this typed actor. Any goroutine may call it.
 func (c *core) CheckOwn(msg any) error {
 	return c.sys.CheckType(msg, reflect.TypeOf(msg) == c.h.(typedHandler).messageType())

@@ -18,6 +18,8 @@ var _ interface {
 	HasAttachments() bool
 	PendingWork() (works, owes bool)
 	AwaitsResults() bool
+	CheckOwn(msg any) error
+	TakeStash() []any
 } = (*core)(nil)
 
 // AwaitsResults reports whether an unanswered ask or the stash may depend on a callback of Go or AskThen. It is

@@ -74,9 +74,6 @@ func (s *stash) deadLetter(c *core) {
 	s.stashed, s.replay = nil, nil
 }
 
-// The router of entities finds this method by type assertion.
-var _ interface{ TakeStash() []any } = (*core)(nil)
-
 // TakeStash removes the stashed messages, and returns them in order, each with its sender. It is called on the
 // actor's goroutine, between messages.
 func (c *core) TakeStash() (messages []any) {

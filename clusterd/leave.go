@@ -83,7 +83,7 @@ func (n *Node) undrainedSuffix() string {
 	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
 }
 
-// handOffError returns what a leave has lost. After an operator's command to leave, the node only warns,
+// handOffError returns what a leave has lost. After an operator's command or a shutdown, the node only warns,
 // because a process manager would restart a node that fails.
 func (n *Node) handOffError() error {
 	if !isClosed(n.leaveCalled) || n.leaveByCommand {
@@ -107,7 +107,7 @@ func (n *Node) Close() error {
 
 // leaveWithin bounds the leave in a cluster shutdown, where the last members may have no quorum.
 func (n *Node) leaveWithin(d time.Duration) {
-	ctx, cancel := context.WithTimeout(context.Background(), d)
+	ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), d)
 	defer cancel()
 	if err := n.Leave(ctx); err != nil {
 		n.log.Warn("graceful shutdown failed", "error", err)

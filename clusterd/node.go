@@ -539,12 +539,12 @@ func (n *Node) OtherCluster() (e SeparateClusterDetected, ok bool) {
 // was removed and does not rejoin (see Config.StopWhenRemoved).
 func (n *Node) Done() <-chan struct{} { return n.done }
 
-// Err returns [ErrRemoved] if the node stopped because it was removed. After a leave or a cluster shutdown, it
+// Err returns [ErrRemoved] if the node stopped because it was removed. After a leave, it
 // returns an error if time ran out before the actors had finished their queued work or their messages had
 // arrived, or if the Snapshot of an entity failed, so that a state was lost which another node would have taken
-// over. After "pandoctl leave" the node only logs such a loss, because a process manager would restart it. If the
-// node has left because its disk kept failing, as described in package admin, the error wraps that of the disk.
-// Otherwise Err returns nil, as it does while Done is not yet closed.
+// over. After "pandoctl leave" or a cluster shutdown the node only logs such a loss, because a process manager would
+// restart it. If the node has left because its disk kept failing, as described in package admin, the error wraps that
+// of the disk. Otherwise Err returns nil, as it does while Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil

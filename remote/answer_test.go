@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/remote/memnet"
 )
 
-type plainAnswer struct{ X int }
+type plainAnswer struct{ X any }
 
 type codecAnswer struct{ X int }
 
@@ -56,7 +56,7 @@ func TestUnsendableReplyFailsAsk(t *testing.T) {
 		give func(stage, replier)
 		want func(error) bool
 	}{
-		"plain Go type":            {func(_ stage, r replier) { r.Reply(plainAnswer{1}) }, notPortable},
+		"type that is lossy":       {func(_ stage, r replier) { r.Reply(plainAnswer{1}) }, notPortable},
 		"too large":                {func(_ stage, r replier) { r.Reply(make([]byte, 5000)) }, notPortable},
 		"text that is not UTF-8":   {func(_ stage, r replier) { r.Reply(wrapperspb.String("\xff")) }, notPortable},
 		"encoding panics":          {func(_ stage, r replier) { r.Reply(panicAnswer{}) }, notPortable},

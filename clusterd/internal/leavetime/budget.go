@@ -18,7 +18,6 @@ type Share float64
 
 // The shares that the waits of a leave use.
 const (
-	Third         Share = 1.0 / 3
 	Half          Share = 0.5
 	ThreeQuarters Share = 0.75
 	FourFifths    Share = 0.8

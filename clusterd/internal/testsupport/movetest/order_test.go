@@ -117,7 +117,6 @@ func (b *signaling) Stopped(c *actor.Context[note], _ error) {
 	}
 }
 
-
 // MaxQueue does not count what an entity sends to itself, so its mailbox may be far longer.
 func TestMoveKeepsAMailboxBeyondMaxQueue(t *testing.T) {
 	l := newLedger()
