@@ -31,7 +31,6 @@ func (r *routine) replaceClient(gateway int) {
 	for _, topic := range []pubsub.Topic[note]{chat, events} {
 		r.check(client.Subscribe(r.T.Context(), c, topic, p.spectator))
 	}
-	time.Sleep(transitTime)
 	r.audit.addSpectator(name)
 }
 

@@ -29,8 +29,7 @@ const (
 	initialNodes = 4
 	maxLatency   = 100 * time.Millisecond // of a slow link, in each direction
 
-	// transitTime is ample for a message or a subscription to arrive. Changes are this far apart, because
-	// a message that is still in transit when its entity moves again may be overtaken.
+	// transitTime is ample for a message or a subscription to arrive.
 	transitTime = time.Second
 )
 
@@ -80,7 +79,8 @@ func (r *routine) form(k *clustertest.Kit) {
 	for range initialNodes {
 		r.add()
 	}
-	r.audit.reset() // these joins must not excuse moves in the first operation
+	r.awaitMoves()
+	r.audit.reset() // a new cluster warns that it creates its store
 }
 
 // close stops what the kit does not know of.
@@ -96,13 +96,11 @@ func (r *routine) close() {
 
 func (r *routine) add() {
 	r.logf("add node %d", r.Len()+1)
-	r.audit.expectJoin()
 	r.enlist(r.Add())
 }
 
 func (r *routine) restart(i int) {
 	r.logf("start node %d", i)
-	r.audit.expectJoin()
 	r.Restart(i)
 	r.enlist(i)
 }
@@ -125,7 +123,7 @@ func (r *routine) enlist(i int) {
 	if r.pace > 0 {
 		p.start(r.pace)
 	}
-	r.settle()
+	r.Settle()
 	r.audit.addSpectator(p.name)
 }
 
@@ -133,7 +131,7 @@ func (r *routine) enlist(i int) {
 func (r *routine) stop(i int) {
 	r.prepareLeave(i)()
 	if len(r.members) > 0 {
-		r.settle()
+		r.Settle()
 	}
 }
 
@@ -146,7 +144,9 @@ func (r *routine) prepareLeave(i int) (leave func()) {
 	r.audit.expectLeave(p.name, r.Address(i))
 	return func() {
 		began := time.Now()
-		if err := errors.Join(p.node.Close(), p.node.Err()); err != nil {
+		if err := errors.Join(p.node.Close(), p.node.Err()); err != nil && r.audit.excuseLeave(err) {
+			r.logf("node %d has run out of time: %v", i, err)
+		} else if err != nil {
 			r.T.Errorf("node %d has not left gracefully, after %v: %v", i, time.Since(began), err)
 		}
 		r.logf("node %d has left", i)
@@ -164,7 +164,7 @@ func (r *routine) pause(i int, wait func()) {
 	r.logf("resume node %d", i)
 	r.paused.Store("")
 	r.Thaw(i)
-	r.settle()
+	r.Settle()
 	if p.node.Self().UID != uid {
 		r.logf("node %d has rejoined", i)
 		for _, other := range r.others(i) { // the node's own group must need no repair
@@ -181,20 +181,17 @@ func (r *routine) entitiesOn(i int) (names []string) {
 		}
 	}
 	add(r.scoreboard.Name, sharding.SingletonID)
-	for _, kind := range []string{r.rooms.Name, r.matches.Name, r.shops.Name} {
+	for _, kind := range []string{r.rooms.Name, r.tables.Name, r.matches.Name, r.shops.Name} {
 		for id := range entitiesPerKind {
-			add(kind, fmt.Sprint(id))
+			add(kind, entityID(kind, id))
 		}
 	}
 	return names
 }
 
-// settle waits until a change of membership and its moves are complete.
-func (r *routine) settle() {
-	r.Settle()
-	r.Eventually("the moves end", r.balanced)
-	time.Sleep(transitTime)
-}
+// awaitMoves ends an operation, so that the next one knows which entities a failure affects. The changes within
+// an operation do not wait for moves.
+func (r *routine) awaitMoves() { r.Eventually("the moves end", r.balanced) }
 
 // balanced reports whether every node has its share of the slots of each kind.
 func (r *routine) balanced() bool {

@@ -47,7 +47,7 @@ func (r *routine) crash(subject int) {
 	if quick {
 		time.Sleep(r.between(0, transitTime))
 	} else {
-		r.settle()
+		r.Settle()
 	}
 	r.HealAll()
 	r.restart(subject)

@@ -7,13 +7,16 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// exemptions are the events of an operation for which Pando promises less. None allows a duplicate.
+// exemptions are the events of an operation after which a message may be lost or late: a node fails or stops
+// reading, the receiver stops, or a leave runs out of time and says so. None allows a duplicate.
 type exemptions struct {
-	moves       bool     // the membership changes
 	clusterStop bool     // no host remains for the entities
-	overload    bool     // queues grow
+	noMajority  bool     // the nodes stop one by one, so that the shards pause
+	overload    bool     // queues grow, which excuses only warnings
 	left        []string // the players and addresses of the nodes that have left
-	congested   []string // the player and the entities of a node that leaves with a full link
+
+	overworked []string // the player, entities and clients of a node that leaves with more work than it has time for
+	timedOut   bool     // that leave has returned an error
 
 	failedNode *actor.System // paused or crashed
 	crash      bool
@@ -21,29 +24,37 @@ type exemptions struct {
 	inherited  []string // the entities that it took over from a leaving node before it crashed
 }
 
-func (a *audit) expectJoin() {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	a.exempt.moves = true
-}
-
 func (a *audit) expectLeave(player, address string) {
 	a.removeSpectator(player)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.exempt.moves, a.exempt.left = true, append(a.exempt.left, player, address)
+	a.exempt.left = append(a.exempt.left, player, address)
 }
 
 func (a *audit) expectClusterStop() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.exempt.moves, a.exempt.clusterStop = true, true
+	a.exempt.clusterStop = true
 }
 
-func (a *audit) expectFullLink(names []string) {
+func (a *audit) expectNoMajority() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.exempt.congested = names
+	a.exempt.noMajority = true
+}
+
+func (a *audit) expectOverwork(names []string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.exempt.overworked = names
+}
+
+// excuseLeave reports whether a leave may end with err, and records that it has.
+func (a *audit) excuseLeave(err error) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.exempt.timedOut = len(a.exempt.overworked) > 0 && strings.Contains(err.Error(), "may be lost")
+	return a.exempt.timedOut
 }
 
 func (a *audit) expectCrash(node *actor.System, names []string) {
@@ -69,9 +80,10 @@ func (a *audit) hasCrashed(node *actor.System) bool {
 func (a *audit) expectFailure(node *actor.System, names []string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.exempt.moves, a.exempt.failedNode, a.exempt.failed = true, node, names
+	a.exempt.failedNode, a.exempt.failed = node, names
 	for _, name := range names {
 		delete(a.states, name)
+		delete(a.tables, name)
 	}
 }
 
@@ -97,15 +109,13 @@ func (e exemptions) mayFollowIntoCrash(entity string, handledBy *actor.System) b
 	return slices.Contains(e.inherited, entity) && (handledBy == nil || handledBy == e.failedNode)
 }
 
-// usesFullLink reports whether a leaving node sends or forwards the notes of a stream, and has a full link.
-// It waits only for a limited time until they have arrived.
-func (e exemptions) usesFullLink(s stream) bool {
-	return slices.Contains(e.congested, s.from) || slices.Contains(e.congested, s.to)
+// ranOutOfTime reports whether a node that sends or forwards the notes of a stream has failed to finish its leave.
+func (e exemptions) ranOutOfTime(s stream) bool {
+	return e.timedOut && (slices.Contains(e.overworked, s.from) || slices.Contains(e.overworked, s.to))
 }
 
 func (e exemptions) allowLoss(s stream) bool {
-	switchesGateway := isClient(s.to) && len(e.left) > 0 // it may miss publications meanwhile
-	return switchesGateway || e.clusterStop || e.hasLeft(s.to) || e.affects(s.from) || e.affects(s.to) || e.usesFullLink(s)
+	return e.clusterStop || e.hasLeft(s.to) || e.affects(s.from) || e.affects(s.to) || e.ranOutOfTime(s)
 }
 
 // allowReordering is true only for notes to or from entities. In particular, the late publications of a
@@ -114,7 +124,7 @@ func (e exemptions) allowReordering(s stream) bool {
 	if !isEntity(s.from) && !isEntity(s.to) {
 		return false
 	}
-	return e.affects(s.from) || isEntity(s.to) && e.affects(s.to) && !e.crash || e.usesFullLink(s)
+	return e.affects(s.from) || isEntity(s.to) && e.affects(s.to) && !e.crash
 }
 
 const clientPrefix = "client"

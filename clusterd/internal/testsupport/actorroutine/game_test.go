@@ -2,6 +2,7 @@ package actorroutine
 
 import (
 	"context"
+	"fmt"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +28,7 @@ const matchKind, shopKind = "match", "shop"
 var (
 	chat   = pubsub.NewJSONTopic[note]("chat") // from players to spectators
 	events = pubsub.NewTopic[note]("events")   // from rooms to spectators
+	news   = pubsub.NewTopic[note]("news")     // from players to tables
 	jobs   = pubsub.NewTopic[note]("jobs")     // lists the routees of each pubsub.Router
 )
 
@@ -36,10 +38,13 @@ type game struct {
 	// after an error. Otherwise the game has a configured codec, refs as text and Movers of its own.
 	plain bool
 
-	audit                      *audit
-	rooms, matches, scoreboard actor.Kind[note]
-	shops                      actor.Kind[request]
-	slowStop                   atomic.Pointer[slowStop] // nil if there is none
+	audit                              *audit
+	rooms, tables, matches, scoreboard actor.Kind[note]
+	shops                              actor.Kind[request]
+	slowStop                           atomic.Pointer[slowStop] // nil if there is none
+
+	// nodesLeave keeps the rooms from using the refs of clients' actors, which end with their gateways.
+	nodesLeave atomic.Bool
 }
 
 // slowStop is the additional time that the entities of one node need to stop.
@@ -55,6 +60,12 @@ func newGame(plain bool) *game {
 			return &plainRoom{named: g.named("room", id)}
 		}
 		return &room{movingCounter{g.newCounter("room", id)}}
+	})
+	g.tables = actor.NewKind("table", func(id string) actor.Behavior[note] {
+		if plain {
+			return &plainTable{table: table{g.named("table", id)}}
+		}
+		return &moverTable{table: table{g.named("table", id)}}
 	})
 	g.matches = actor.NewKind(matchKind, func(id string) actor.Behavior[note] {
 		return &match{counter: g.newCounter(matchKind, id)}
@@ -78,7 +89,8 @@ func (g *game) services() []clusterd.Service {
 		rooms = sharding.Host(g.rooms, sharding.WithSupervisor(resume))
 	}
 	return []clusterd.Service{
-		rooms, sharding.Host(g.matches), sharding.Host(g.shops), sharding.Singleton(g.scoreboard),
+		rooms, sharding.Host(g.tables), sharding.Host(g.matches), sharding.Singleton(g.scoreboard),
+		sharding.Host(g.shops, sharding.PassivateAfter(time.Hour)), // so that a join moves them too
 		pubsub.Host(), staff{},
 	}
 }
@@ -94,6 +106,9 @@ func (g *game) report(sys *actor.System, room string, scoreboard actor.Ref[note]
 	scoreboard.Tell(g.audit.tell(room, entityName(g.scoreboard.Name, sharding.SingletonID)))
 	g.publish(clusterd.NodeOf(sys), events, g.audit.broadcast(room, route(events.Name())))
 }
+
+// entityID differs between kinds. Otherwise the matches, which stay in a join, would pin the other entities too.
+func entityID(kind string, i int) string { return fmt.Sprint(kind[:1], i) }
 
 // entityName is the name of an entity in the audit.
 func entityName(kind, id string) string { return kind + "/" + id }

@@ -41,8 +41,8 @@ func (a *audit) warn(address, line string) {
 	switch discarded := discardWarning.FindStringSubmatch(line); {
 	case strings.Contains(line, errRequested.Text): // a player has asked for it
 	case strings.Contains(line, `msg="leave hooks timed out"`) && strings.Contains(line, "tasks="+slowHook):
-	case len(a.exempt.congested) > 0 && strings.Contains(line, "leaving with unsent messages"):
 	case a.exempt.clusterStop && (discarded != nil || strings.Contains(line, "too few replicas")):
+	case a.exempt.clusterStop && strings.Contains(line, "shards pause"):
 	case discarded == nil:
 		a.warnings = append(a.warnings, line)
 	case discarded[1] == matchKind:
@@ -62,7 +62,7 @@ func (a *audit) hasWarning(text string) bool {
 func (a *audit) checkWarnings() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if a.exempt.hasFailure() || a.exempt.overload {
+	if a.exempt.hasFailure() || a.exempt.overload || a.exempt.timedOut {
 		return
 	}
 	for address, count := range a.unreported {

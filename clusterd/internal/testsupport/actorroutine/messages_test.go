@@ -20,15 +20,16 @@ type note struct {
 	Route   route
 	Number  int      // increases with each note of the game
 	Slow    slowness `json:",omitempty"`
-	ReplyTo string   `json:",omitempty"` // the text of the ref to which a room confirms the note, if any
+	ReplyTo string   `json:",omitempty"` // the text of a guest's ref, or of one to which a room confirms the note
+	Cue     cue      `json:",omitempty"`
 
 	// Only the plain game sends refs as values.
 	Author actor.Ref[note] `json:",omitzero"`  // the sender's spectator
 	Signed bool            `json:",omitempty"` // the sender has set Author
 }
 
-// route is the name of a topic, a result of routeOf, or one of the constants. Notes on different routes may
-// overtake each other.
+// route is the name of a topic, the name of a guest, a result of routeOf, or one of the constants. Notes on
+// different routes may overtake each other.
 type route string
 
 const (

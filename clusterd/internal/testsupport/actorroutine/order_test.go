@@ -2,6 +2,8 @@ package actorroutine
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -50,10 +52,13 @@ func (a *audit) anycast(from string) note {
 	return a.newNote(from, viaRouter, anyRoutee)
 }
 
-// broadcast returns a note that must reach every spectator on a route.
+// broadcast returns a note that must reach every subscriber on a route.
 func (a *audit) broadcast(from string, via route) note {
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if via == route(news.Name()) {
+		return a.newNote(from, via, slices.Collect(maps.Keys(a.tables))...)
+	}
 	var receivers []string
 	for name := range a.spectators {
 		if via != viaGroup || !isClient(name) {
@@ -84,10 +89,27 @@ func (a *audit) receive(receiver string, m note) {
 	case a.arrived[d]:
 		a.fail("duplicate messages", "%s %v: %d", clock(time.Now()), s, m.Number)
 	case m.Number <= a.latest[s] && !a.exempt.allowReordering(s):
-		a.fail("reordered messages", "%s %v: %d came after %d", clock(time.Now()), s, m.Number, a.latest[s])
+		a.overtake(s, "%d came after %d", m.Number, a.latest[s])
 	}
 	delete(a.inTransit, d)
 	a.arrived[d], a.latest[s] = true, max(a.latest[s], m.Number)
+}
+
+// overtake records a fault of order. It requires a.mu.
+func (a *audit) overtake(s stream, format string, args ...any) {
+	a.overtaken[s] = append(a.overtaken[s], fmt.Sprintf("%s %v: %s", clock(time.Now()), s, fmt.Sprintf(format, args...)))
+}
+
+func (a *audit) checkOrder() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for s, cases := range a.overtaken {
+		for _, text := range cases {
+			if !a.exempt.ranOutOfTime(s) {
+				a.fail("reordered messages", "%s", text)
+			}
+		}
+	}
 }
 
 func (a *audit) checkLosses() {

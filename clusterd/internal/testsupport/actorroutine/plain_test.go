@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// failEvery is how many notes a plain room receives for each error that it returns.
+// failEvery is how many notes a plain room or a table receives for each error that it returns.
 const failEvery = 50
 
 // plainCounter is the movingCounter of the plain game.
@@ -66,8 +66,9 @@ func (b *plainRoom) Receive(c *actor.Context[note], m note) error {
 	if m.Signed {
 		b.State.Members[m.From] = m.Author
 	}
-	member := b.State.Members[m.From]
-	member.Tell(b.audit.tellVia(b.name, m.From, routeOf(member)))
+	if member := b.State.Members[m.From]; !isClient(m.From) || !b.nodesLeave.Load() {
+		member.Tell(b.audit.tellVia(b.name, m.From, routeOf(member)))
+	}
 	b.report(c.System(), b.name, b.State.Scoreboard)
 
 	b.audit.checkState(b.name, b.State.Count)

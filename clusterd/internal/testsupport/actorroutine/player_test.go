@@ -2,7 +2,6 @@ package actorroutine
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
 	"sync"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
+	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
 // volley is the length of an occasional backlog. With the slow codec it takes over 100 ms, after which
@@ -24,6 +24,7 @@ type player struct {
 	sys       *actor.System
 	spectator actor.Ref[note] // receives the player's notes
 	joined    map[string]bool // the rooms that have got the spectator's ref in this operation
+	guests    int             // numbers its guests
 	cancel    context.CancelFunc
 	active    sync.WaitGroup
 
@@ -56,7 +57,7 @@ func (p *player) start(pace time.Duration) {
 	p.cancel, p.joined = cancel, map[string]bool{}
 	p.active.Go(func() {
 		for sleep(ctx, time.Duration(p.rnd.Int64N(int64(2*pace)))) {
-			p.takeTurn()
+			p.takeTurn(ctx)
 		}
 	})
 }
@@ -67,26 +68,50 @@ func (p *player) stop() {
 	p.active.Wait()
 }
 
-func (p *player) takeTurn() {
-	id := fmt.Sprint(p.rnd.IntN(entitiesPerKind))
-	p.tellRoom(id)
+func (p *player) takeTurn(ctx context.Context) {
+	p.tellRoom(p.pick(p.rooms.Name))
+	p.useTable(ctx, p.pick(p.tables.Name))
 	if p.client != nil {
-		client.Publish(p.client, chat, p.sign(p.audit.broadcast(p.name, route(chat.Name()))))
+		p.announce(chat)
 	} else {
 		p.sendToSpectators()
 	}
+	match, shop := p.pick(matchKind), p.pick(shopKind)
 	switch n := p.rnd.IntN(100); {
 	case n == 0:
 		for range volley {
-			p.tellMatch(id)
+			p.tellMatch(match)
 		}
 	case n == 1:
-		p.ask(id, byFailing, 0)
+		p.ask(shop, byFailing, 0)
 	case n < 40:
 		methods := []method{inHandler, withGo, withTwoGos, fromGo, withAskThen, byDelegate}
-		p.ask(id, methods[n%len(methods)], workTime)
+		p.ask(shop, methods[n%len(methods)], workTime)
 	default:
-		p.tellMatch(id)
+		p.tellMatch(match)
+	}
+}
+
+// pick returns the id of a random entity.
+func (p *player) pick(kind string) string { return entityID(kind, p.rnd.IntN(entitiesPerKind)) }
+
+func (p *player) useTable(ctx context.Context, id string) {
+	switch n := p.rnd.IntN(10); {
+	case n == 0:
+		p.announce(news)
+	case n == 1 && p.node != nil:
+		p.visit(ctx, id)
+	case n < 5:
+		p.tables.Ref(p.sys, id).Tell(p.audit.tell(p.name, entityName(p.tables.Name, id)))
+	}
+}
+
+func (p *player) announce(topic pubsub.Topic[note]) {
+	m := p.sign(p.audit.broadcast(p.name, route(topic.Name())))
+	if p.client != nil {
+		client.Publish(p.client, topic, m)
+	} else {
+		p.publish(p.node, topic, m)
 	}
 }
 
@@ -116,7 +141,7 @@ func (p *player) sign(m note) note {
 func (p *player) sendToSpectators() {
 	switch p.rnd.IntN(5) {
 	case 0:
-		p.publish(p.node, chat, p.sign(p.audit.broadcast(p.name, route(chat.Name()))))
+		p.announce(chat)
 	case 1:
 		p.group.Tell(p.sign(p.audit.broadcast(p.name, viaGroup)))
 	default:

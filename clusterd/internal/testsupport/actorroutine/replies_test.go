@@ -71,9 +71,7 @@ func (a *audit) mayFail(f failedAsk) bool {
 	case a.exempt.affects(f.shop):
 		// The node's removal must end the ask, unless the caller sent it to another node.
 		return !errors.Is(f.err, actor.ErrTimeout) || a.exempt.mayFollowIntoCrash(f.shop, a.handled[f.request])
-	case isClient(f.caller) && len(a.exempt.left) > 0 && f.request.Takes > workTime:
-		return true // a leaving gateway waits only for a limited time
-	case a.exempt.usesFullLink(stream{from: f.caller, to: f.shop}):
+	case a.exempt.ranOutOfTime(stream{from: f.caller, to: f.shop}):
 		return true
 	case a.dropped[f.request]:
 		return errors.Is(f.err, actor.ErrAnswerLost)

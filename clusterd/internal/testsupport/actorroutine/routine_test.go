@@ -29,23 +29,25 @@ const (
 // operation begins and ends with a healthy cluster. Its subject is a random node, which has a slow link
 // and is the gateway of a client.
 type operation struct {
-	name string
-	pace time.Duration
-	run  func(r *routine, subject int)
+	name   string
+	pace   time.Duration
+	run    func(r *routine, subject int)
+	leaves bool // healthy nodes leave
 }
 
 // operations are what happens to a cluster in every seed.
 var operations = []operation{
-	{"join", brisk, func(r *routine, _ int) { r.add() }},
-	{"leave", steady, (*routine).slowLeave},
-	{"rolling restart", brisk, (*routine).rollingRestart},
-	{"crash", steady, (*routine).crash},
-	{"rejoin", calm, (*routine).rejoin},
-	{"stall", brisk, (*routine).stall},
-	{"uneven load", calm, (*routine).unevenLoad},
-	{"burst on a topic", calm, (*routine).burst},
-	{"flood of tells", calm, (*routine).flood},
-	{"growing mailbox", calm, (*routine).growMailbox},
+	{name: "join", pace: brisk, run: func(r *routine, _ int) { r.add() }},
+	{name: "leave", pace: steady, run: (*routine).slowLeave, leaves: true},
+	{name: "brief member", pace: brisk, run: (*routine).briefMember, leaves: true},
+	{name: "rolling restart", pace: brisk, run: (*routine).rollingRestart, leaves: true},
+	{name: "crash", pace: steady, run: (*routine).crash},
+	{name: "rejoin", pace: calm, run: (*routine).rejoin},
+	{name: "stall", pace: brisk, run: (*routine).stall},
+	{name: "uneven load", pace: calm, run: (*routine).unevenLoad},
+	{name: "burst on a topic", pace: calm, run: (*routine).burst},
+	{name: "flood of tells", pace: calm, run: (*routine).flood},
+	{name: "growing mailbox", pace: calm, run: (*routine).growMailbox},
 }
 
 // TestRoutine plays the game through each operation, in a seeded order and with the default settings.
@@ -53,14 +55,18 @@ var operations = []operation{
 // plain game; see game.plain. These rules must hold:
 //
 //   - Messages from one sender to one receiver arrive once and in order, while either of them moves and
-//     while a client switches gateways.
-//   - A Mover keeps its state. Other entities lose theirs only in a join or leave, which logs their number.
-//   - A save from Stopped succeeds, even when the cluster stops, and the next instance loads it.
+//     while a client switches gateways. Moves may be less than a second apart.
+//   - A reply to an actor, and Terminated, stay behind those messages.
+//   - A Mover keeps its state, stash, timers, watches and subscriptions in a move and in a restart.
+//   - A kind that neither moves its state nor accepts a restart moves only in a leave, which logs the number.
+//   - A save from Stopped succeeds, even in a shutdown of the cluster, and the next instance loads it.
 //   - An entity has one instance, which starts after the background work of the previous one has returned.
 //   - A ref in a message or in a moving state arrives ready to use.
-//   - An ask gets its reply. If a move or restart drops its callback, it fails with ErrAnswerLost instead.
+//   - An ask gets its reply. It fails with ErrAnswerLost instead if a restart drops its callback, or if that
+//     takes longer than a move waits.
 //   - A burst or flood does not delay typed calls, Listen or replies, and a growing mailbox is reported.
-//   - A node leaves gracefully, however many of its waits are long. A healthy cluster logs no other warnings.
+//   - A node leaves gracefully although several of its waits are long, and its actors finish their queues. If it
+//     runs out of time, it returns an error. A healthy cluster logs no other warnings.
 //   - A crash affects only the node's own entities and clients. It duplicates nothing, reorders only their
 //     messages, and leaves no other caller waiting, unless a leaving node has forwarded its ask.
 //
@@ -75,7 +81,7 @@ func TestRoutine(t *testing.T) {
 				for _, i := range r.rnd.Perm(len(operations)) {
 					r.play(operations[i])
 				}
-				r.play(operation{"no change", calm, func(*routine, int) {}}) // finds lasting damage from the last one
+				r.play(operation{name: "no change", pace: calm, run: func(*routine, int) {}}) // finds lasting damage from the last one
 				r.stopCluster()
 			})
 		})
@@ -87,12 +93,15 @@ func (r *routine) play(op operation) {
 	subject := r.shuffled()[0]
 	r.audit.slowCodec.Store(r.rnd.IntN(2) == 0)
 	r.logf("%s: node %d of %v, slow codec: %t", op.name, subject, r.running(), r.audit.slowCodec.Load())
+	r.nodesLeave.Store(op.leaves)
 	r.slowLinks(subject)
 	r.replaceClient(subject)
 
 	r.startLoad(op.pace)
 	time.Sleep(r.between(transitTime/2, transitTime))
 	op.run(r, subject)
+	r.awaitMoves()
+	time.Sleep(r.between(transitTime/2, transitTime)) // the new instances get messages too
 	r.stopLoad()
 	r.conclude(op.name)
 }
@@ -103,7 +112,7 @@ func (r *routine) conclude(operation string) {
 	}
 }
 
-// stopCluster ends the game in one of three ways. The matches must be able to save in each.
+// stopCluster ends the game in one of three ways. The matches must be able to save unless the nodes stop in turn.
 func (r *routine) stopCluster() {
 	r.close()
 	r.audit.expectClusterStop()
@@ -120,6 +129,7 @@ func (r *routine) stopCluster() {
 		}
 		leaves.Wait()
 	default:
+		r.audit.expectNoMajority()
 		for _, i := range nodes {
 			r.stop(i)
 		}
@@ -130,6 +140,14 @@ func (r *routine) stopCluster() {
 	}
 	r.audit.checkAllStopped()
 	r.conclude(how)
+}
+
+// briefMember adds a node that leaves within a second, so that the same entities move twice.
+func (r *routine) briefMember(subject int) {
+	r.add()
+	r.Slow(subject, r.Len(), r.between(maxLatency/5, maxLatency))
+	time.Sleep(r.between(0, transitTime/2))
+	r.stop(r.Len())
 }
 
 // rollingRestart replaces all nodes in every third seed. The others end it after two, to save CPU time.
@@ -158,12 +176,12 @@ func (r *routine) stall(subject int) {
 	r.pause(subject, func() { time.Sleep(r.between(2*time.Second, 2500*time.Millisecond)) })
 }
 
-// unevenLoad keeps a few matches on one node busy, for several periods of the load balancer.
+// unevenLoad keeps a few matches on one node busy, for several reports of the load. That must move nothing.
 func (r *routine) unevenLoad(subject int) {
 	p := r.members[subject]
 	var busy []string
 	for i := 0; len(busy) < 4; i++ {
-		if id := fmt.Sprint(i); sharding.Home(p.node, r.matches.Name, id) == r.Address(subject) {
+		if id := entityID(matchKind, i); sharding.Home(p.node, r.matches.Name, id) == r.Address(subject) {
 			busy = append(busy, id)
 		}
 	}

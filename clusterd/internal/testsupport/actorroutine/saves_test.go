@@ -47,7 +47,7 @@ func (b *match) Started(c *actor.Context[note]) (err error) {
 
 func (b *match) Stopped(c *actor.Context[note], cause error) {
 	defer b.stopped(c.System(), cause)
-	b.audit.discard(b.name, c.System().Address())
+	b.audit.discard(b.on(c.System()))
 	if !b.loaded || errors.Is(cause, actor.ErrLeaseLost) || b.audit.hasCrashed(c.System()) {
 		return
 	}
@@ -72,7 +72,7 @@ func (a *audit) endSave(in instance, count int64, err error) {
 	switch {
 	case err == nil:
 		a.saved[in.entity] = savedCount{count, count}
-	case !a.exempt.hasFailure(): // a failover may pause the shard for longer than saveTimeout
+	case !a.exempt.hasFailure() && !a.exempt.noMajority: // a failover may pause the shard for longer than saveTimeout
 		a.fail("failed saves", "%s %v: %v", clock(time.Now()), in, err)
 	}
 }

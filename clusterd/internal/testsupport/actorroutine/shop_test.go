@@ -8,6 +8,9 @@ import (
 	"github.com/pando-go/pando/clusterd"
 )
 
+// callbackTime is how long a move waits for the callbacks that asks depend on.
+const callbackTime = time.Second
+
 var errRequested = &actor.Failure{Code: "requested", Text: "the entity fails on request"}
 
 // shop answers most requests after its handler has returned.
@@ -67,7 +70,9 @@ func (b *shop) callback(c *actor.Context[request], m request) func(any, error) r
 func (b *shop) Stopped(c *actor.Context[request], cause error) {
 	b.stopped(c.System(), cause)
 	for m := range b.waiting {
-		b.audit.dropCallback(m)
+		if cause != nil || m.Takes > callbackTime {
+			b.audit.dropCallback(m)
+		}
 	}
 }
 

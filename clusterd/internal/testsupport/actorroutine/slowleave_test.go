@@ -2,7 +2,6 @@ package actorroutine
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
@@ -35,16 +34,25 @@ var delays = []delay{
 	{"peer", (*routine).delayPeer},
 }
 
-// slowLeave stops a node with a random half of the delays. Together they must not make its leave fail.
+// slowLeave stops a node with a random half of the delays. It may run out of time only behind an endless
+// flood, or if a BeforeLeave hook and slow entities have both taken their part.
 func (r *routine) slowLeave(subject int) {
 	r.members[subject].stop() // first, because the delays would slow its last asks
+	chosen := map[string]bool{}
 	for _, d := range delays {
-		if r.oneIn(2) {
+		if chosen[d.name] = r.oneIn(2); chosen[d.name] {
 			r.logf("slow %s", d.name)
 			defer d.begin(r, subject)()
 		}
 	}
+	if chosen["BeforeLeave hook"] && chosen["entities"] {
+		r.expectOverwork(subject)
+	}
 	r.stop(subject)
+}
+
+func (r *routine) expectOverwork(leaver int) {
+	r.audit.expectOverwork(append(r.dependents(leaver, 0), r.members[leaver].name))
 }
 
 // delayHook adds a hook that respects its context, and may need more time than it gets.
@@ -72,14 +80,19 @@ func (r *routine) delayEntities(leaver int) func() {
 	return func() { r.slowStop.Store(nil) }
 }
 
-// delayReplies lets the other players make requests that take about as long as the leave may.
+// delayReplies lets the other players make requests that take about as long as the leave may. Those of clients fit
+// into the time for which a gateway waits.
 func (r *routine) delayReplies(leaver int) func() {
 	for _, p := range r.players() {
 		if p == r.members[leaver] {
 			continue
 		}
+		longest := leaveTimeout
+		if p.client != nil {
+			longest = leaveTimeout * 2 / 5
+		}
 		for _, how := range []method{withGo, byDelegate} {
-			p.ask(fmt.Sprint(r.rnd.IntN(entitiesPerKind)), how, r.between(leaveTimeout/5, leaveTimeout))
+			p.ask(entityID(shopKind, r.rnd.IntN(entitiesPerKind)), how, r.between(leaveTimeout/5, longest))
 		}
 	}
 	return func() {}
@@ -102,15 +115,19 @@ func (r *routine) delaySubscriber(leaver int) func() {
 	return func() {}
 }
 
-// delayPeer sends more from the leaving node than a slow link can carry.
+// delayPeer sends more from the leaving node than a slow link can carry, either briefly or without end.
 func (r *routine) delayPeer(leaver int) func() {
 	const size = 64 << 10 // what a connection carries per latency
 	peer, latency := r.others(leaver)[0], r.between(maxLatency/2, maxLatency)
 	r.Slow(leaver, peer, latency)
-	r.audit.expectFullLink(append(r.entitiesOn(leaver), r.members[leaver].name))
+	lasts := leaveTimeout / 4
+	if r.oneIn(2) {
+		lasts = time.Hour
+		r.expectOverwork(leaver)
+	}
 	to := spawnFor(r.members[leaver], r.members[peer], handler(func(*actor.Context[[]byte], []byte) {}))
 	var sender sync.WaitGroup
-	ctx, cancel := context.WithCancel(r.T.Context())
+	ctx, cancel := context.WithTimeout(r.T.Context(), lasts)
 	sender.Go(func() {
 		for sleep(ctx, latency*2/3) {
 			to.Tell(make([]byte, size))

@@ -15,11 +15,11 @@ func (a *audit) checkState(entity string, count int64) {
 }
 
 // discard is called when a match stops.
-func (a *audit) discard(entity, address string) {
+func (a *audit) discard(in instance) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.unreported[address]++
-	if !a.exempt.moves {
-		a.fail("states discarded without a join or leave", "%s %s on %s", clock(time.Now()), entity, address)
+	a.unreported[in.sys.Address()]++
+	if !a.exempt.clusterStop && !a.exempt.hasLeft(in.sys.Address()) && in.sys != a.exempt.failedNode {
+		a.fail("states discarded without a leave", "%s %v", clock(time.Now()), in)
 	}
 }
