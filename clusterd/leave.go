@@ -89,7 +89,7 @@ func (n *Node) handOffError() error {
 	if !isClosed(n.leaveCalled) || n.leaveByCommand {
 		return nil
 	}
-	errs := []error{n.unfinishedErr, n.unsentErr}
+	errs := []error{n.unfinishedErr, n.unsentErr, n.budget.Loss()}
 	for _, a := range n.attached {
 		if s, ok := a.service.(core.EntityHost); ok {
 			errs = append(errs, s.HandOffError())

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 )
@@ -25,7 +26,7 @@ type confirmations struct {
 // such a member, or an unreachable one, it waits for at most ifDegraded. It does not wait before the node has joined.
 func (h *mediator) confirm(key string, ifDegraded time.Duration) {
 	c := &h.confirmations
-	for !h.joining() {
+	for !h.joining() || h.node.Self().Status == member.Up { // a new member may still be loading the rows
 		limit, degraded, before := barrier.Timeout, h.isDegraded(), c.count.Load()
 		if degraded {
 			limit = ifDegraded

@@ -20,6 +20,8 @@ import (
 // leaveID is the id at which a node takes that request.
 const leaveID = "$subscribers-leave/"
 
+var errHandOver = errors.New("pubsub: leave: publications to subscribers that have moved may be lost")
+
 // leave waits until other nodes have taken over its outlets, and for the messages that are in its routers or
 // on their way to its subscribers.
 func (h *mediator) leave(ctx context.Context) error {
@@ -35,7 +37,8 @@ func (h *mediator) leave(ctx context.Context) error {
 	}
 	h.fanOut.drain(ctx)
 	if !handedOver {
-		return errors.New("subscribers that have moved may miss publications")
+		leavetime.Of(h.sys).ReportLoss(errHandOver)
+		return errHandOver
 	}
 	return nil
 }

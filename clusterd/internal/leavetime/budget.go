@@ -4,6 +4,7 @@ package leavetime
 
 import (
 	"context"
+	"errors"
 	"math"
 	"sync"
 	"time"
@@ -38,6 +39,7 @@ type Budget struct {
 	mu        sync.Mutex
 	deadline  time.Time // the earliest that a caller of Leave has given; zero = none
 	overdueAt time.Time // when the other members stop waiting for this one; zero = they do not wait
+	loss      error
 }
 
 // Install gives a node's actor system a budget without a deadline. Call it before the services are installed.
@@ -82,6 +84,20 @@ func (b *Budget) Exit(cause error) { b.exit(cause) }
 
 // Exiting returns a context that ends with the cause given to [Budget.Exit].
 func (b *Budget) Exiting() context.Context { return b.exiting }
+
+// ReportLoss records that a service has run out of time, which makes the leave fail.
+func (b *Budget) ReportLoss(err error) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.loss = errors.Join(b.loss, err)
+}
+
+// Loss returns what was passed to [Budget.ReportLoss], or nil.
+func (b *Budget) Loss() error {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.loss
+}
 
 // Allow returns how long a wait that begins at start may take: its own limit or its share of the remaining
 // time, whichever is less. It leaves the reserve to the later steps, but may always take a quarter.
