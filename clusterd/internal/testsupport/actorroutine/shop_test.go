@@ -50,6 +50,9 @@ func (b *shop) Receive(c *actor.Context[request], m request) error {
 		refAt[delegation](c.System(), c.System().Address(), "delegate").Tell(delegation{m, c.Replier()})
 		b.audit.delegate(m, c.System().Address())
 	case byFailing:
+		for waiting := range b.waiting {
+			b.audit.dropCallback(waiting)
+		}
 		return errRequested
 	}
 	return nil
@@ -70,7 +73,7 @@ func (b *shop) callback(c *actor.Context[request], m request) func(any, error) r
 func (b *shop) Stopped(c *actor.Context[request], cause error) {
 	b.stopped(c.System(), cause)
 	for m := range b.waiting {
-		if cause != nil || m.Takes > callbackTime {
+		if m.Takes > callbackTime {
 			b.audit.dropCallback(m)
 		}
 	}
