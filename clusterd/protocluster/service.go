@@ -14,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/replicated"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -48,7 +49,7 @@ func (s *service) nodeConfig(cfg clusterd.Config, client bool) clusterd.Config {
 	}
 	if client {
 		cfg.NonVoting = true
-		own = append(own, announcement{clientKey, s.cluster.ActorSystem})
+		own = append(own, sharding.Proxy(), announcement{clientKey, s.cluster.ActorSystem})
 	} else {
 		cfg.StopWhenRemoved = true
 		own = append(own, announcement{serviceName, s.cluster.ActorSystem})

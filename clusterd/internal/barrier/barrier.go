@@ -83,7 +83,7 @@ func Ask(ctx context.Context, sys *actor.System, to *pa.PID, request []byte) err
 	}()
 	envelope := actor.RefOf[actor.ProtocolBytes](sys, to).With(request)
 	for limit := time.Minute; ; limit *= 2 { // a full send queue may have dropped the reply
-		switch _, err := actor.Ask[[]byte](asking, envelope.Within(limit)); {
+		switch _, err := actor.Ask[any](asking, envelope.Within(limit)); {
 		case err != nil && asking.Err() != nil:
 			return outcome(ctx, false)
 		case !errors.Is(err, actor.ErrTimeout):

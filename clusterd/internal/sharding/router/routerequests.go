@@ -6,10 +6,10 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -23,6 +23,12 @@ const (
 	openID        = requestPrefix + "open"      // it has opened those routes, and what it had for them has arrived
 	leavingID     = requestPrefix + "leaving"   // its messages by way of the caller have reached their homes
 )
+
+// requestProcess receives the requests. Only their sender waits for them, so a lost one is no dead letter.
+type requestProcess struct{ ProcessFunc }
+
+// SuppressDeadLetter implements actor.DeadLetterSuppression.
+func (requestProcess) SuppressDeadLetter() {}
 
 // describe returns this node's routes to slots.
 func (t *Tokens) describe(kind string, set *slots.Set) placement.Correction {
@@ -73,7 +79,7 @@ func (t *Tokens) receiveRequest(id string, msg any) {
 		case leavingID:
 			t.awaitLinks(ctx, func(l *link) bool { return l.to.Address == caller.Address })
 		}
-		t.sys.Proto().Root.Send(caller, actor.ProtocolBytes{})
+		t.sys.Proto().Root.Send(caller, new(shardpb.Flushed))
 	}()
 }
 

@@ -91,7 +91,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	t.links.byNode = map[member.Node]*link{}
 	r.tokens = t
 	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
-	r.sys.HandlePrefix(requestPrefix, ProcessFunc(t.receiveRequest))
+	r.sys.HandlePrefix(requestPrefix, requestProcess{t.receiveRequest})
 	barrier.AddBuffer(r.sys, t.awaitBuffered)
 	barrier.SetRelay(r.sys, func(ctx context.Context) error { return t.awaitLinks(ctx, func(*link) bool { return true }) })
 	health.Register(r.sys, t.failedStarts.findings)
