@@ -366,7 +366,8 @@ func TestFeedSurvivesRestoreAndSnapshotTransfer(t *testing.T) {
 		return hostOn(new(store.Memory), handlers)
 	}, func(c *cluster) {
 		c.Caller = c.Node(c.Add()) // it receives the shards as snapshots
-		c.awaitHealthy(2)
+		c.Add()
+		c.awaitHealthy(3)
 		c.must(c.Node(1).Leave(c.Context()))
 		r.broken.Store(false)
 		advance(time.Minute) // the new primary may have failed at the record already
