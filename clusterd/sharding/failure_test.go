@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
-// fragile counts its messages in State and beside it, and then fails as it is told.
+// fragile counts its messages in State and beside it, and then fails as the message says.
 type fragile struct {
 	sharding.Movable[int]
 	beside int
