@@ -21,6 +21,15 @@ func Numbered(n int) []string {
 	return ids
 }
 
+// numberedSlots returns the slots of n numbered entities.
+func numberedSlots(n int) *slots.Set {
+	set := new(slots.Set)
+	for _, id := range Numbered(n) {
+		set.Add(slots.Of(id))
+	}
+	return set
+}
+
 // numberedCount returns how many numbered entities a kind has. Hosts differ while an upgrade
 // changes the number; the highest counts.
 func (v *View) numberedCount(kind string) int {
@@ -36,11 +45,10 @@ func (v *View) numberedCount(kind string) int {
 func spreadNumbered(plan, now [][]slots.Node, n int, hosts []slots.Member) {
 	var set []uint16
 	var own [][]slots.Node
-	numbered := new(slots.Set)
+	numbered := numberedSlots(n)
 	for _, id := range Numbered(n) {
 		slot := slots.Of(id)
 		set, own = append(set, slot), append(own, now[slot])
-		numbered.Add(slot)
 	}
 	for i, to := range (slots.Planner{}).Plan(own, hosts) {
 		if from := plan[set[i]]; to[0] != from[0] {

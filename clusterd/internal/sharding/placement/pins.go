@@ -169,9 +169,10 @@ func (m *Machine) keepPins(now time.Time, kinds []string, target []Span, substit
 // targetsAroundPins returns the target of each kind of a group. A pin applies to the whole group, so that the
 // kinds stay colocated. They differ only in slots that two members have pinned for different kinds.
 func (m *Machine) targetsAroundPins(now time.Time, group []string, target []Span) (targets [][]Span) {
-	unpinned := slots.All()
-	unpinned.Subtract(m.coordinator.pinned(now, group))
-	target = m.keepPins(now, group, target, unpinned)
+	substitutes := slots.All()
+	substitutes.Subtract(m.coordinator.pinned(now, group))
+	substitutes.Subtract(numberedSlots(m.view.numberedCount(group[0]))) // they are balanced separately
+	target = m.keepPins(now, group, target, substitutes)
 	for i := range group {
 		targets = append(targets, m.keepPins(now, group[i:i+1], target, new(slots.Set)))
 	}
