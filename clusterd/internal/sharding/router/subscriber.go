@@ -54,7 +54,7 @@ func SubscriberOf(sys *actor.System, pid *pa.PID) (_ Subscriber, _ Conversion, o
 		return Subscriber{}, nil, false
 	}
 	switch p := inbox.ProcessOf(sys.Proto(), pid).(type) {
-	case interface{ CustomMailbox() pa.Mailbox }:
+	case mailboxOwner:
 		e, ok := p.CustomMailbox().(*entity)
 		return Subscriber{e}, nil, ok
 	case adapter:
@@ -72,6 +72,9 @@ func SubscriberOf(sys *actor.System, pid *pa.PID) (_ Subscriber, _ Conversion, o
 	}
 	return Subscriber{}, nil, false
 }
+
+// mailboxOwner is the process of an actor.
+type mailboxOwner interface{ CustomMailbox() pa.Mailbox }
 
 // adapter is the process of a ref from actor.Adapt.
 type adapter interface {
