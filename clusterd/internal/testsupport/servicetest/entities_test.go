@@ -110,11 +110,14 @@ func TestEntitiesAfterRejoin(t *testing.T) {
 		}
 		waitFor(t, "rejoin of c", func() bool { s := c.Self(); return s.UID > former.UID && s.Status == member.Up })
 		upEverywhere(t, nodes)
-		time.Sleep(5 * time.Second) // slots move
+		time.Sleep(5 * time.Second) // slots move, except those of the running entities
+		for i := range 40 {
+			ids = append(ids, fmt.Sprint("new", i))
+		}
 		for _, n := range nodes {
 			askAll(t, refsOf(n, kind, ids))
 		}
-		if homes := askAll(t, refs); !slices.Contains(homes, "c:1") {
+		if homes := askAll(t, append(refs, refsOf(c, kind, ids[40:])...)); !slices.Contains(homes, "c:1") {
 			t.Errorf("homes = %q, want some at c:1 again", homes)
 		}
 		for _, id := range ids {
