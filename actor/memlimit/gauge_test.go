@@ -41,7 +41,7 @@ func TestProcessGaugeFillsAndClearsByItself(t *testing.T) {
 	held := make([]byte, 52<<20)
 	await(true, runtime.GC)
 	synctest.Test(t, func(t *testing.T) {
-		if Process().Full() || Process() == Process() {
+		if first, second := Process(), Process(); first.Full() || first == second {
 			t.Error("a system in virtual time shares a gauge")
 		}
 	})

@@ -176,7 +176,7 @@ func (t *Tokens) handleSettle(a placement.Settle) {
 		t.noteTimeout(w, ctx.Err())
 		if w.ctx.Err() == nil {
 			t.markSettled(a.Kind, a.Slots)
-			t.cfg.Step(placement.Settled{Kind: a.Kind, Slots: a.Slots})
+			t.cfg.Step(placement.Settled(a))
 		}
 	}()
 }
