@@ -30,14 +30,14 @@ func Ask[R any](ctx context.Context, e Envelope) (R, error) {
 	corr, replyCh, err := e.startAsk(ctx, s.header)
 	var r R
 	if err == nil {
-		r, err = await[R](ctx, e, corr, replyCh)
+		r, err = await[R](ctx, &e, corr, replyCh)
 	}
 	endAsk(s, r, err)
 	return r, err
 }
 
 // startSpan starts the span of an ask, if ctx carries a trace.
-func (e Envelope) startSpan(ctx context.Context) sendSpan {
+func (e *Envelope) startSpan(ctx context.Context) sendSpan {
 	if e.sys == nil || e.sys.tracer == nil {
 		return sendSpan{}
 	}
@@ -54,7 +54,7 @@ func (e Envelope) send(from replyTarget, header map[string]string) {
 }
 
 // startAsk registers an ask and sends its message. The answer arrives on replyCh.
-func (e Envelope) startAsk(ctx context.Context, header map[string]string) (corr uint64, replyCh chan any, err error) {
+func (e *Envelope) startAsk(ctx context.Context, header map[string]string) (corr uint64, replyCh chan any, err error) {
 	if err := e.check(ctx); err != nil {
 		return 0, nil, e.askError(err)
 	}
@@ -80,7 +80,7 @@ func (e Envelope) startAsk(ctx context.Context, header map[string]string) (corr 
 }
 
 // await waits for the answer to an ask, or cancels the ask when ctx ends.
-func await[R any](ctx context.Context, e Envelope, corr uint64, replyCh chan any) (none R, _ error) {
+func await[R any](ctx context.Context, e *Envelope, corr uint64, replyCh chan any) (none R, _ error) {
 	a := e.sys.asks
 	var answer any
 	if done := ctx.Done(); done == nil {
@@ -97,10 +97,10 @@ func await[R any](ctx context.Context, e Envelope, corr uint64, replyCh chan any
 		}
 	}
 	a.replyChans.Put(replyCh)
-	return answerAs[R](e, answer)
+	return answerAs[R](*e, answer)
 }
 
-func (e Envelope) check(ctx context.Context) error {
+func (e *Envelope) check(ctx context.Context) error {
 	switch {
 	case e.to == nil && e.cell == nil:
 		return ErrNoActor

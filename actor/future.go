@@ -41,7 +41,7 @@ func (f *Future[R]) Result() (R, error) {
 }
 
 func (f *Future[R]) await() {
-	f.answer, f.err = await[R](f.ctx, f.envelope, f.corr, f.replyCh)
+	f.answer, f.err = await[R](f.ctx, &f.envelope, f.corr, f.replyCh)
 	f.replyCh = nil
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"reflect"
 
+	pa "github.com/asynkron/protoactor-go/actor"
+
 	"github.com/pando-go/pando/remote/msgtype"
 )
 
@@ -45,16 +47,29 @@ func (s *System) CheckType(msg any, declared bool) error {
 func declare[T any]() { msgtype.Declare(reflect.TypeFor[T]()) }
 
 // isConcrete reports whether all values of T have the type T.
-func isConcrete[T any]() bool { return reflect.TypeFor[T]().Kind() != reflect.Interface }
+func isConcrete[T any]() bool {
+	var zero T
+	return any(zero) != nil // only an interface's zero value has no type
+}
 
 // checkType is CheckType for what is exchanged with the actor, unless that is a local one.
 func (d refData) checkType(msg any, declared bool) error {
-	if d.cell != nil || d.pid == nil || d.sys.isLocal(d.pid) {
+	if d.cell != nil {
 		return nil
 	}
-	return d.sys.CheckType(msg, declared)
+	return d.sys.checkTypeFor(d.pid, msg, declared)
+}
+
+func (s *System) checkTypeFor(pid *pa.PID, msg any, declared bool) error {
+	if pid == nil || s.isLocal(pid) {
+		return nil
+	}
+	return s.CheckType(msg, declared)
 }
 
 func (e Envelope) checkType(msg any, declared bool) error {
-	return refData{pid: e.to, sys: e.sys, cell: e.cell}.checkType(msg, declared)
+	if e.cell != nil {
+		return nil
+	}
+	return e.sys.checkTypeFor(e.to, msg, declared)
 }

@@ -7,6 +7,7 @@ package msgtype
 
 import (
 	"fmt"
+	"maps"
 	"reflect"
 	"strings"
 	"sync"
@@ -32,11 +33,15 @@ type Type struct {
 func (t *Type) Ambiguous() bool { return t.ambiguous.Load() }
 
 var (
-	types     sync.Map   // *Type by reflect.Type
 	byName    sync.Map   // *Type by its name with import paths
 	byPrinted sync.Map   // *Type by the name that Go prints; nil if several have it
 	declareMu sync.Mutex // serializes the writers of the maps
 )
+
+// types has the declared types by their address. Each ask reads it, so it is a plain map that Declare replaces.
+var types atomic.Pointer[map[uintptr]*Type]
+
+func address(t reflect.Type) uintptr { return uintptr(reflect.ValueOf(t).UnsafePointer()) }
 
 // Declare records t, which may be recorded already. It returns nil for an interface, whose values have other types.
 func Declare(t reflect.Type) *Type {
@@ -60,12 +65,22 @@ func Declare(t reflect.Type) *Type {
 	if _, taken := byPrinted.LoadOrStore(t.String(), declared); taken {
 		byPrinted.Store(t.String(), nil)
 	}
-	types.Store(t, declared)
+	all := map[uintptr]*Type{address(t): declared}
+	if old := types.Load(); old != nil {
+		maps.Copy(all, *old)
+	}
+	types.Store(&all)
 	return declared
 }
 
 // Of returns the record of t, or nil if it is not declared.
-func Of(t reflect.Type) *Type { return load(&types, t) }
+func Of(t reflect.Type) *Type {
+	all := types.Load()
+	if all == nil || t == nil {
+		return nil
+	}
+	return (*all)[address(t)]
+}
 
 // Lookup returns the declared type with a name, or nil. The name may also be the one that Go prints, such as
 // "shop.Order", if only one type has it. That is the usual name in a registration, which a rolling upgrade can
@@ -77,8 +92,8 @@ func Lookup(name string) *Type {
 	return load(&byPrinted, name)
 }
 
-func load(m *sync.Map, key any) *Type {
-	v, _ := m.Load(key)
+func load(m *sync.Map, name string) *Type {
+	v, _ := m.Load(name)
 	t, _ := v.(*Type)
 	return t
 }

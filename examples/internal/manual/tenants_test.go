@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
 )
 
-// This file follows docs/entities/data.md, and "Finishing a migration" in docs/entities/versioning.md.
+// This file has the code of docs/entities/data.md.
 
 type Board struct{ Owner string }
 
