@@ -24,32 +24,55 @@ var text = new(layout)
 // accepts reports whether b is a well-formed message of at most maxDepth levels, whose strings are UTF-8.
 func (l *layout) accepts(b []byte, depth int) bool {
 	for len(b) > 0 {
-		number, typ, n := protowire.ConsumeTag(b)
-		if n < 0 {
+		var field *layout
+		var value []byte
+		var n int
+		if isShortBytes(b) {
+			n = 2 + int(b[1])
+			field, value = l.low[b[0]>>3], b[2:n]
+		} else if field, value, n = l.consume(b); n < 0 {
 			return false
 		}
-		b = b[n:]
-		if field := l.field(number); field == nil {
-			n = protowire.ConsumeFieldValue(number, typ, b)
-		} else {
-			var value []byte
-			if value, n = protowire.ConsumeBytes(b); typ != protowire.BytesType || !field.acceptsValue(value, depth+1) {
+		switch field {
+		case nil:
+		case text:
+			if !utf8.Valid(value) {
 				return false
 			}
-		}
-		if n < 0 {
-			return false
+		default:
+			if depth+1 >= maxDepth || !field.accepts(value, depth+1) {
+				return false
+			}
 		}
 		b = b[n:]
 	}
 	return true
 }
 
-func (l *layout) acceptsValue(value []byte, depth int) bool {
-	if l == text {
-		return utf8.Valid(value)
+// isShortBytes reports whether b starts with a whole field whose tag and length take one byte each, as most do.
+func isShortBytes(b []byte) bool {
+	return len(b) >= 2 && b[0]&0x87 == byte(protowire.BytesType) && b[1] < 0x80 && 2+int(b[1]) <= len(b)
+}
+
+// consume parses the first field of b. It returns the layout and value of a string or message, and the length of the
+// field, which is negative if it is malformed.
+func (l *layout) consume(b []byte) (field *layout, value []byte, n int) {
+	number, typ, tagLen := protowire.ConsumeTag(b)
+	if tagLen < 0 {
+		return nil, nil, tagLen
 	}
-	return depth < maxDepth && l.accepts(value, depth)
+	switch field = l.field(number); {
+	case field == nil:
+		n = protowire.ConsumeFieldValue(number, typ, b[tagLen:])
+	case typ == protowire.BytesType:
+		value, n = protowire.ConsumeBytes(b[tagLen:])
+	default:
+		n = -1
+	}
+	if n < 0 {
+		return nil, nil, n
+	}
+	return field, value, tagLen + n
 }
 
 func (l *layout) field(number protowire.Number) *layout {
