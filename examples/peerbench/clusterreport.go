@@ -15,22 +15,30 @@ type clusterLine struct {
 	value func(clusterResult) float64
 }
 
-func (r clusterReport) String() string {
-	lines := append(r.speedLines("k/s ↑", func(s speed) float64 { return s.Rate }),
+// lines returns the lines of the medians and ratios.
+func (r clusterReport) lines() []clusterLine {
+	return append(r.speedLines("k/s ↑", func(s speed) float64 { return s.Rate }),
 		clusterLine{"idle entity", workload{unit: "bytes ↓"}, func(c clusterResult) float64 { return c.Idle }})
+}
+
+// summary is the report for a page of the manual: the machine and the medians.
+func (r clusterReport) summary() string {
 	withUnit := func(l clusterLine) string { return l.title + ", " + l.unit }
-	title := func(l clusterLine) string { return l.title }
-	medians := grid("median [lowest–highest]", lines, r.peers, withUnit, func(l clusterLine, p peer) string {
+	return r.setting() + "\n" + grid("median [lowest–highest]", r.lines(), r.peers, withUnit, func(l clusterLine, p peer) string {
 		return r.project(l).cell(clusterWorkload, p, false)
-	})
-	ratios := grid("Pando's advantage (×) over", lines, r.rivals(), title, func(l clusterLine, p peer) string {
+	}).String()
+}
+
+func (r clusterReport) String() string {
+	title := func(l clusterLine) string { return l.title }
+	ratios := grid("Pando's advantage (×) over", r.lines(), r.rivals(), title, func(l clusterLine, p peer) string {
 		of := r.project(l).results
 		return spreadOf(l.against(of[pair{clusterWorkload, ours}], of[pair{clusterWorkload, p.name}])).text(false)
 	})
 	cpu := grid("CPU per operation, µs ↓", r.speedLines("", func(s speed) float64 { return s.CPU }), r.peers, title, func(l clusterLine, p peer) string {
 		return r.project(l).cell(clusterWorkload, p, false)
 	})
-	return strings.Join([]string{r.setting(), medians.String(), ratios.String(), cpu.String()}, "\n")
+	return strings.Join([]string{r.summary(), ratios.String(), cpu.String()}, "\n")
 }
 
 // speedLines returns a line for each load, with the value that of selects.

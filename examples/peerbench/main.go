@@ -63,8 +63,7 @@ func mainErr(ctx context.Context, args []string, out, errs io.Writer) error {
 		between := remoteReport{r, o.remote}
 		tables, page = between.String(), between.summary()
 	case r.measures(clusterWorkload):
-		tables = clusterReport{r}.String()
-		page = tables
+		tables, page = clusterReport{r}.String(), clusterReport{r}.summary()
 	default:
 		tables, page = r.String(), r.summary()
 	}

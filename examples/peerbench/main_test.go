@@ -10,7 +10,6 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -149,10 +148,8 @@ func TestTablesIntoAPage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// The page has the printed tables, without the two budget columns of the ratios.
-	medians, ratios, _ := strings.Cut(out.String(), "| Pando's advantage")
-	ratios = regexp.MustCompile(`(?m)^(.*\|.*\|)[^|\n]*\|[^|\n]*\|$`).ReplaceAllString(ratios, "$1")
-	if want := "# Before\n" + pageBegin + medians + "| Pando's advantage" + ratios + pageEnd + "after\n"; string(got) != want {
+	medians, _, _ := strings.Cut(out.String(), "\n| Pando's advantage")
+	if want := "# Before\n" + pageBegin + medians + pageEnd + "after\n"; string(got) != want {
 		t.Errorf("got page\n%s\nwant\n%s", got, want)
 	}
 	if n := strings.Count(errs.String(), "\n"); n != 2 {

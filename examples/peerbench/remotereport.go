@@ -13,13 +13,13 @@ type remoteReport struct {
 	lines []remoteLine
 }
 
-func (r remoteReport) String() string { return r.tables(r.ratios()) + "\n" + r.costs() }
+// summary is the report for a page of the manual: the machine, the medians and the latencies.
+func (r remoteReport) summary() string {
+	return strings.Join([]string{r.setting(), r.medians(), r.latencies()}, "\n")
+}
 
-// summary is the report for a page of the manual. It omits the budgets and the costs per process.
-func (r remoteReport) summary() string { return r.tables(withoutBudget(r.ratios())) }
-
-func (r remoteReport) tables(ratios table) string {
-	return strings.Join([]string{r.setting(), r.medians(), ratios.String() + r.plainRatios(), r.latencies(), r.cpuRatios()}, "\n")
+func (r remoteReport) String() string {
+	return strings.Join([]string{r.setting(), r.medians(), r.ratios().String() + r.plainRatios(), r.latencies(), r.cpuRatios(), r.costs()}, "\n")
 }
 
 func (r remoteReport) series(l remoteLine, p peer) series { return r.results[pair{l.name, p.name}] }

@@ -12,25 +12,12 @@ type report struct {
 	results results
 }
 
-// String is the machine and the tables.
-func (r report) String() string { return r.tables(r.ratios()) }
+// summary is the report for a page of the manual: the machine and the medians.
+func (r report) summary() string { return r.setting() + "\n" + r.medians() }
 
-// summary is the report for a page of the manual. It omits the budgets, which are development
-// targets.
-func (r report) summary() string { return r.tables(withoutBudget(r.ratios())) }
-
-// withoutBudget removes the last two columns of a table of ratios: the budget and the verdict.
-func withoutBudget(ratios table) table {
-	n := len(ratios.head) - 2
-	t := table{head: ratios.head[:n]}
-	for _, row := range ratios.rows {
-		t.rows = append(t.rows, row[:n])
-	}
-	return t
-}
-
-func (r report) tables(ratios table) string {
-	parts := []string{r.setting(), r.medians(), ratios.String()}
+// String adds the ratios and allocations to the summary.
+func (r report) String() string {
+	parts := []string{r.summary(), r.ratios().String()}
 	if t := r.allocations(); t != "" {
 		parts = append(parts, t)
 	}
