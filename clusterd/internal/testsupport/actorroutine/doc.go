@@ -2,4 +2,28 @@
 // changes of a cluster, and audits its messages, states and replies. It has only tests:
 //
 //	go test ./clusterd/internal/testsupport/actorroutine -seeds 100
+//
+// It takes the same flags as package banktest, and runs in virtual time.
+//
+// # The game
+//
+// The game has plain actors, routers, moving entities, a singleton, topics and clients. Its entities use Go,
+// stashes, and timers, watches and subscriptions that they never renew. Some save to typed entities from
+// Stopped. Even seeds use registered types, numbers as replies, refs in messages and states, and Movable; odd
+// seeds use a configured codec and their own Mover.
+//
+// Each seed plays a join, a leave, a member that leaves right after its join, a rolling restart, a crash, a
+// rejoin, a stalled gateway, uneven load and three kinds of overload, with slow links and at times a slow
+// codec, and then stops the cluster. A change of membership does not wait for the moves of the previous one.
+// The seed selects which of the leave's waits are long, and whether a node is leaving during the crash.
+//
+// # The audit
+//
+// The audit checks that messages arrive once and in order, that replies and Terminated follow them, that
+// timers fire once, that an entity has one instance, that saves succeed, that a leave finishes or returns an
+// error, that state is discarded only in a leave and is then reported, that no caller is left waiting, and
+// that overload delays no unrelated work. The type exemptions lists what excuses a lost or late message: a
+// failed node, a stopped receiver, or a leave that reports its loss. Add no other.
+//
+// To extend the test, add an entry to operations or delays, or use the feature in player.takeTurn.
 package actorroutine

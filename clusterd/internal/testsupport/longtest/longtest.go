@@ -2,6 +2,9 @@
 //
 //	PANDO_TEST_LONG=small go test ./...  # every test, with the default sizes and seed counts
 //	PANDO_TEST_LONG=1 go test ./...      # every test, with large sizes and many seeds
+//
+// Tests below examples use package proctest instead: its LongOnly is like [Only], and its FullOnly skips a
+// test unless PANDO_TEST_LONG is 1. Use these for large data, real processes and the Go compiler.
 package longtest
 
 import (
