@@ -1,5 +1,9 @@
-// Package manual holds the README and the pages of docs/ to the code: what a page
-// shows compiles and runs, and what it names exists.
+// Package manual checks the README and the pages of docs/ against the code. It has only tests.
+//
+// They check the links and anchors in all Markdown files, the pages that comments and error messages name,
+// and the log messages that the page on troubleshooting quotes. They refuse release commits and protocol
+// numbers in guides. The long run also compiles the manual's Go code, runs its tests and commands, and checks
+// the exported names that it mentions.
 package manual
 
 import (

@@ -1,7 +1,6 @@
 package manual
 
 import (
-	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -13,7 +12,7 @@ import (
 	"testing"
 )
 
-// source is the syntax of one package, without its tests. The reference is generated from syntax,
+// source is the syntax of one package, without its tests. The reference is checked against syntax,
 // so that it needs no database and covers package main.
 type source struct {
 	t     *testing.T
@@ -21,10 +20,10 @@ type source struct {
 	decls []declaration
 }
 
-// declaration is a top-level function, type or value. A method is named Receiver.Method.
+// declaration is a top-level function or value. A method is named Receiver.Method.
 type declaration struct {
-	name, doc string
-	node      ast.Node
+	name string
+	node ast.Node
 }
 
 func parseSource(t *testing.T, dir string) source {
@@ -38,7 +37,7 @@ func parseSource(t *testing.T, dir string) source {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
-		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.ParseComments|parser.SkipObjectResolution)
+		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,16 +54,12 @@ func declarations(decl ast.Decl) (all []declaration) {
 		if f.Recv != nil {
 			name = types.ExprString(f.Recv.List[0].Type) + "." + name
 		}
-		return []declaration{{name, f.Doc.Text(), f}}
+		return []declaration{{name, f}}
 	}
-	group := decl.(*ast.GenDecl)
-	for _, spec := range group.Specs {
-		switch spec := spec.(type) {
-		case *ast.TypeSpec:
-			all = append(all, declaration{spec.Name.Name, cmp.Or(spec.Doc, group.Doc).Text(), spec})
-		case *ast.ValueSpec:
+	for _, spec := range decl.(*ast.GenDecl).Specs {
+		if spec, ok := spec.(*ast.ValueSpec); ok {
 			for i, value := range spec.Values {
-				all = append(all, declaration{spec.Names[i].Name, cmp.Or(spec.Doc, group.Doc).Text(), value})
+				all = append(all, declaration{spec.Names[i].Name, value})
 			}
 		}
 	}
@@ -79,11 +74,9 @@ func (s source) lookup(name string) declaration {
 	return s.decls[i]
 }
 
-// text evaluates a literal, a constant or a concatenation of strings. It returns "" for nil.
+// text evaluates a literal, a constant or a concatenation of strings.
 func (s source) text(e ast.Expr) string {
 	switch e := e.(type) {
-	case nil:
-		return ""
 	case *ast.BasicLit:
 		if text, err := strconv.Unquote(e.Value); err == nil {
 			return text
