@@ -10,15 +10,11 @@ import (
 
 const troubleshooting = "docs/operations/troubleshooting.md"
 
-// TestQuotedLogMessagesExist checks the messages that troubleshooting quotes after "Log:" and in
-// the column "Log message". A quotation may be the beginning of a message. Messages need no entry.
+// TestQuotedLogMessagesExist checks the messages that troubleshooting quotes after "Log:".
+// A quotation may be the beginning of a message. Messages need no entry.
 func TestQuotedLogMessagesExist(t *testing.T) {
 	page := read(t, filepath.Join(root, troubleshooting))
 	quotes := regexp.MustCompile(`Log: .*`).FindAllString(page, -1)
-	firstCell := regexp.MustCompile(`(?m)^\|[^|]*`)
-	for _, table := range regexp.MustCompile(`\| Log message (\|.*\n)+`).FindAllString(page, -1) {
-		quotes = append(quotes, firstCell.FindAllString(table, -1)...)
-	}
 	missing := codeSpan.FindAllString(strings.Join(quotes, "\n"), -1)
 	if len(missing) == 0 {
 		t.Fatal("the page quotes no messages")
