@@ -4,17 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
-	"github.com/pando-go/pando/remote"
 )
 
-// The code of docs/building-blocks/actors.md.
+// These examples and tests share a poll, and a parent that opens and closes polls.
 
 // Command is what a poll understands.
 type Command interface{ poll() string }
@@ -209,50 +206,4 @@ func TestPoolOfWorkersTakesTurns(t *testing.T) {
 			k.Errorf("three jobs went to %v, want three workers", used)
 		}
 	})
-}
-
-// Follow asks a poll to report each new total.
-type Follow struct {
-	Poll    string
-	Updates actor.Ref[int]
-}
-
-var _ = remote.RegisterType[Follow]("polls.Follow")
-
-// Every block of Go in the tutorial stands in this file, so what it says compiles
-// and runs. Indentation does not count.
-func TestTutorialMatchesTestedCode(t *testing.T) {
-	doc, err := os.ReadFile("../docs/building-blocks/actors.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	code, err := os.ReadFile("tutorial_test.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	tutorial, _, _ := strings.Cut(string(doc), "\n## Mailboxes\n")
-	blocks := strings.Split(tutorial, "```go\n")[1:]
-	if len(blocks) < 6 {
-		t.Fatalf("%d blocks of code, want 6 at least", len(blocks))
-	}
-	have := unindent(string(code))
-	for _, b := range blocks {
-		text, _, _ := strings.Cut(b, "```")
-		for _, part := range strings.Split(text, "// …\n") {
-			if !strings.Contains(have, unindent(part)) {
-				t.Errorf("docs/building-blocks/actors.md has code that tutorial_test.go lacks:\n%s", part)
-			}
-		}
-	}
-}
-
-// unindent leaves out blank lines and the space before and between words.
-func unindent(text string) string {
-	var b strings.Builder
-	for line := range strings.Lines(text) {
-		if f := strings.Fields(line); len(f) > 0 {
-			b.WriteString(strings.Join(f, " ") + "\n")
-		}
-	}
-	return b.String()
 }

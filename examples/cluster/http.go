@@ -16,9 +16,9 @@ func routes(node *clusterd.Node) http.Handler {
 		id, choice := r.PathValue("id"), r.PathValue("choice")
 		poll := sharding.Ref(node, Polls, id)
 		if r.Method == http.MethodPost {
-			poll.Tell(Vote{id, choice})
+			poll.Tell(Vote{choice})
 		}
-		n, err := actor.Ask[int](r.Context(), poll.With(Count{id, choice}).Within(10*time.Second))
+		n, err := actor.Ask[int](r.Context(), poll.With(Count{choice}).Within(10*time.Second))
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			return

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/sharding"
 )
 
 func main() {
@@ -40,7 +41,7 @@ func run(ctx context.Context, listen string, seeds []string, web string) error {
 		Name:     "polls",
 		Listen:   listen,
 		Seeds:    seeds,
-		Services: []clusterd.Service{hostPolls},
+		Services: []clusterd.Service{sharding.Host(Polls)},
 		Expose:   []string{"greeter"},
 	})
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -21,10 +20,15 @@ import (
 // patience limits each wait for a cluster of real processes.
 const patience = time.Minute
 
-// TestClusterGuideKeepsThePoll checks that the guide's program has the poll of the page on actors, unchanged.
-func TestClusterGuideKeepsThePoll(t *testing.T) {
+// TestGuidesShareOnePoll checks that both programs have the poll of the page on actors, unchanged.
+func TestGuidesShareOnePoll(t *testing.T) {
+	source := read(t, filepath.Join(root, "examples", "cluster", "poll.go"))
+	if read(t, filepath.Join(root, "examples", "polls", "poll.go")) != source {
+		t.Error("poll.go differs between examples/cluster and examples/polls")
+	}
 	page := read(t, filepath.Join(root, "docs", "building-blocks", "actors.md"))
-	_, declarations, _ := strings.Cut(read(t, filepath.Join(root, "examples", "cluster", "poll.go")), "\n)\n\n")
+	_, declarations, _ := strings.Cut(source, "\n)\n\n")
+	declarations, _, _ = strings.Cut(declarations, "\n\n// Polls is")
 	for declaration := range strings.SplitSeq(declarations, "\n\n") {
 		if declaration == "" || !strings.Contains(page, declaration) {
 			t.Errorf("actors.md lacks this part of poll.go:\n%s", declaration)
@@ -61,75 +65,6 @@ func TestSystemClusterGuide(t *testing.T) {
 	w.nodes[w.addresses[0]].Says(patience, w.addresses[1]+" is up")
 	if len(w.blocks) > 0 {
 		t.Errorf("%v: the test does not reach this block", w.blocks[0])
-	}
-}
-
-// TestSystemClusterGuideInProduction runs the guide's last program on three nodes with the environment that it shows,
-// and restarts them in turn.
-func TestSystemClusterGuideInProduction(t *testing.T) {
-	proctest.LongOnly(t)
-	proctest.Skip(t)
-	t.Parallel()
-	all := blocks(t, filepath.Join(root, "docs", "start", "cluster.md"))
-	program := buildSource(t, all[slices.IndexFunc(all, func(b block) bool { return b.file == "main.go" })].text)
-	shown := all[slices.IndexFunc(all, func(b block) bool { return b.lang == "ini" })].text
-	cluster, web, probes, admin := proctest.Ports(t, 3), proctest.Ports(t, 3), proctest.Ports(t, 3), proctest.Ports(t, 3)
-	start := func(i int) *proctest.Process {
-		local := strings.NewReplacer(
-			"10.0.0.1:7101", cluster[0], "10.0.0.2:7101", cluster[1], "10.0.0.3:7101", cluster[2], ":8080", web[i], ":7081", probes[i],
-			"SECRET=…", "SECRET="+strings.Repeat("5ec7e701", 8), "TOKEN=…", "TOKEN="+strings.Repeat("70ce9a42", 8))
-		cmd := exec.Command(program)
-		cmd.Dir = t.TempDir()
-		// On one machine, a node cannot find its own address among the seeds.
-		cmd.Env = append(strings.Fields(local.Replace(shown)), "PANDO_ADDRESS="+cluster[i], "PANDO_ADMIN="+admin[i])
-		return proctest.StartCommand(t, cmd)
-	}
-	expect := func(response *http.Response, err error) func(int, string) error {
-		return func(status int, text string) error {
-			if err != nil {
-				return err
-			}
-			defer response.Body.Close()
-			body, err := io.ReadAll(response.Body)
-			if err != nil || response.StatusCode != status || !strings.HasPrefix(string(body), text) {
-				return fmt.Errorf("got %s, %q and error %v, want %d and %q", response.Status, body, err, status, text)
-			}
-			return nil
-		}
-	}
-	ready := func(i int) {
-		t.Helper()
-		proctest.Eventually(t, patience, func() error { return expect(http.Get("http://"+probes[i]+"/ready"))(http.StatusOK, "") })
-	}
-	vote := func(i int, poll, choice string, status int, text string) {
-		t.Helper()
-		if err := expect(http.PostForm("http://"+web[i]+"/polls/"+poll, url.Values{"choice": {choice}}))(status, text); err != nil {
-			t.Fatalf("vote for %q on node %d: %v", choice, i, err)
-		}
-	}
-
-	nodes := []*proctest.Process{start(0), start(1), start(2)}
-	for i := range nodes {
-		ready(i)
-	}
-	for i := range nodes {
-		vote(i, "lunch", "soup", http.StatusOK, fmt.Sprintln(i+1))
-		vote(i, "lunch", "", http.StatusBadRequest, "a choice needs")
-		vote(i, strings.Repeat("x", 513), "soup", http.StatusBadRequest, "")
-	}
-	for i, node := range nodes {
-		if err := node.Cmd.Process.Signal(os.Interrupt); err != nil {
-			t.Fatal(err)
-		}
-		if code := node.Ends(patience); code != 0 {
-			t.Fatalf("node %d exited with %d, want 0", i, code)
-		}
-		if log := node.Log.String(); strings.Contains(log, "actor failed") {
-			t.Errorf("node %d logged a rejection as a failure:\n%s", i, log)
-		}
-		start(i)
-		ready(i)
-		vote(i, "lunch", "soup", http.StatusOK, fmt.Sprintln(i+4))
 	}
 }
 

@@ -14,55 +14,86 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
+const (
+	deployment = "docs/entities/deployment.md"
+	healthy    = "pandoctl status && pandoctl safe-to-stop $PANDO_ADDRESS && echo exit code 0"
+)
+
+// The polls keep their votes while each machine is restarted in turn.
+func TestSystemPollsInProduction(t *testing.T) {
+	proctest.LongOnly(t)
+	proctest.Need(t, "openssl", "openssl")
+	proctest.Need(t, "curl", "curl")
+	t.Parallel()
+	const post = "curl -sS -X POST -w 'status %{http_code}' $PANDO_HTTP/polls/"
+	m := newMachines(t, proctest.Build(t, "examples/polls"))
+	m.install()
+	m.await(post+"lunch/1", "status 400", 0)
+	m.await(post+strings.Repeat("x", 513)+"/soup", "status 400", 0)
+	for i := range m.nodes {
+		m.run("curl -fsS -X POST $PANDO_HTTP/polls/lunch/soup", i)
+		m.run("systemctl stop polls\nsystemctl start --no-block polls", i)
+		m.await(healthy, "exit code 0", 0, 1, 2)
+	}
+	m.await("echo votes: $(curl -sS $PANDO_HTTP/polls/lunch/soup)", "votes: 3\n", 0, 1, 2)
+}
+
 // The commands of the deployment guide install three machines, and those of the backup guide restore them.
 func TestSystemThreeMachinesAndRestore(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Need(t, "openssl", "openssl")
 	proctest.Need(t, "curl", "curl")
 	t.Parallel()
-	const deployment, backup = "docs/entities/deployment.md", "docs/operations/backup.md"
-	const healthy = "pandoctl status && pandoctl safe-to-stop $PANDO_ADDRESS && echo exit code 0"
-	m, all := newMachines(t), []int{0, 1, 2}
-	m.follow(deployment, "cat > shop.env", 0)
-	m.run("cp shop.env /etc/shop.env", all...)
-	m.follow(deployment, "useradd", all...)
-	m.await(healthy, "exit code 0", all...)
-	m.follow(deployment, "PANDO_EXISTING", all...)
+	const backup = "docs/operations/backup.md"
+	m, all := newMachines(t, proctest.Build(t, "examples/orders")), []int{0, 1, 2}
+	m.install()
 	m.run("curl -fsS $PANDO_HTTP/wallets/ada/deposit -d 100", 0)
 	m.follow(backup, "pandoctl backup-cluster backups/monday", 0)
 	m.run("curl -fsS $PANDO_HTTP/wallets/ada/deposit -d 600", 0)
 
 	// The machines stop in turn, and the last is not needed.
-	m.run("systemctl stop shop", all...)
-	m.run("systemctl start --no-block shop", 0, 1)
+	m.run("systemctl stop polls", all...)
+	m.run("systemctl start --no-block polls", 0, 1)
 	m.await("curl -sS $PANDO_HTTP/wallets/ada", `"Cents":700`, 0, 1)
 
 	// All disks are lost.
-	m.run("systemctl stop shop\nrm -r /var/lib/shop", all...)
-	m.run("systemctl start --no-block shop", all...)
+	m.run("systemctl stop polls\nrm -r /var/lib/polls", all...)
+	m.run("systemctl start --no-block polls", all...)
 	m.await("curl -sS $PANDO_ADMIN/ready", "PANDO_EXISTING", all...)
 
 	m.follow(backup, "mv -T", all...)
-	m.follow(backup, "chown -R shop:", 0)
-	m.run("systemctl start --no-block shop", 2, 1, 0)
+	m.follow(backup, "chown -R polls:", 0)
+	m.run("systemctl start --no-block polls", 2, 1, 0)
 	m.await("curl -sS $PANDO_HTTP/wallets/ada", `"Cents":100`, all...)
 	m.await(healthy, "exit code 0", all...)
 }
 
-// machines run the orders sample on loopback, and do what systemd would do for the guides' commands.
+// machines run a program on loopback, and do what systemd would do for the guides' commands.
 type machines struct {
 	t                   *testing.T
 	program, pandoctl   string
 	dir                 string // the working directory, which the machines share
 	cluster, web, admin []string
+	probes              []string
 	nodes               [3]*proctest.Process
 }
 
-func newMachines(t *testing.T) *machines {
+func newMachines(t *testing.T, program string) *machines {
 	return &machines{
-		t: t, program: proctest.Build(t, "examples/orders"), pandoctl: proctest.Build(t, "clusterd/pandoctl"), dir: t.TempDir(),
-		cluster: proctest.Ports(t, 3), web: proctest.Ports(t, 3), admin: proctest.Ports(t, 3),
+		t: t, program: program, pandoctl: proctest.Build(t, "clusterd/pandoctl"), dir: t.TempDir(),
+		cluster: proctest.Ports(t, 3), web: proctest.Ports(t, 3), admin: proctest.Ports(t, 3), probes: proctest.Ports(t, 3),
 	}
+}
+
+// install follows the section "Three machines".
+func (m *machines) install() {
+	m.t.Helper()
+	all := []int{0, 1, 2}
+	m.follow(deployment, "cat > polls.env", 0)
+	m.run("cp polls.env /etc/polls.env", all...)
+	m.follow(deployment, "useradd", all...)
+	m.await(healthy, "exit code 0", all...)
+	m.follow(deployment, "PANDO_EXISTING", all...)
 }
 
 // follow runs the first shell block of a page that contains text.
@@ -83,10 +114,10 @@ func (m *machines) run(script string, machines ...int) {
 		var commands []string
 		for line := range strings.Lines(script) {
 			switch line = strings.TrimSpace(line); line {
-			case "useradd --system shop", "systemctl enable shop":
-			case "systemctl start --no-block shop":
+			case "useradd --system polls", "systemctl enable polls":
+			case "systemctl start --no-block polls":
 				m.nodes[i] = proctest.StartCommand(m.t, m.command(i, "exec "+m.program))
-			case "systemctl stop shop":
+			case "systemctl stop polls":
 				m.stop(i)
 			default:
 				if strings.Contains(line, "systemctl") {
@@ -116,11 +147,12 @@ func (m *machines) stop(i int) {
 // command gives a script the machine's paths and the variables of its file, with addresses on loopback.
 func (m *machines) command(i int, script string) *exec.Cmd {
 	file, data := filepath.Join(m.dir, fmt.Sprint(i, ".env")), filepath.Join(m.dir, fmt.Sprint("data", i))
-	local := strings.NewReplacer("/etc/shop.env", file, "/var/lib/shop", data, "pandoctl", m.pandoctl, "shop: ", fmt.Sprint(os.Getuid(), " "))
+	local := strings.NewReplacer("/etc/polls.env", file, "/var/lib/polls", data, "pandoctl", m.pandoctl, "polls: ", fmt.Sprint(os.Getuid(), " "))
 	cmd := exec.Command("sh", "-ec", local.Replace(script))
 	variables, _ := os.ReadFile(file) // the first steps create it
 	cmd.Dir, cmd.Env = m.dir, append(strings.Fields(string(variables)), "PATH="+os.Getenv("PATH"), "PANDO_DIR="+data,
-		"PANDO_SEEDS="+strings.Join(m.cluster, ","), "PANDO_ADDRESS="+m.cluster[i], "PANDO_HTTP="+m.web[i], "PANDO_ADMIN="+m.admin[i])
+		"PANDO_SEEDS="+strings.Join(m.cluster, ","), "PANDO_ADDRESS="+m.cluster[i], "PANDO_HTTP="+m.web[i], "PANDO_ADMIN="+m.admin[i],
+		"PANDO_PROBES="+m.probes[i])
 	return cmd
 }
 

@@ -1,6 +1,6 @@
 package manual
 
-// The guides to in-memory entities and topics show excerpts of this file.
+// These tests run patterns that the guides to in-memory entities and topics describe.
 
 import (
 	"context"
