@@ -4,7 +4,7 @@
 FROM golang:1.26 AS build
 WORKDIR /src
 COPY . .
-RUN CGO_ENABLED=0 go build -trimpath -o /out/ ./examples/kv ./examples/orders ./clusterd/pandoctl
+RUN CGO_ENABLED=0 go build -trimpath -o /out/ ./examples/kv ./examples/orders ./examples/polls ./clusterd/pandoctl
 
 # The Job in orders-restore.yaml needs a shell and tar.
 FROM alpine:3

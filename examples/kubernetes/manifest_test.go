@@ -114,9 +114,11 @@ func TestManifestReferencesResolve(t *testing.T) {
 	t.Run("orders", func(t *testing.T) {
 		checkReferences(t, read(t, "orders-statefulset.yaml"), "PANDO_PROBES", "PANDO_DIR")
 	})
+	t.Run("polls", func(t *testing.T) { checkReferences(t, read(t, "polls.yaml"), "PANDO_PROBES", "") })
 }
 
 // checkReferences takes the names of the flags or variables for the probes' address and the data directory.
+// The second is empty for pods without a volume.
 func checkReferences(t *testing.T, m manifest, probes, dir string) {
 	pod := m.set.Spec.Template
 	labels := pod.Labels
@@ -156,7 +158,7 @@ func checkReferences(t *testing.T, m manifest, probes, dir string) {
 			t.Errorf("%s does not use the port of %s", probe.Path, probes)
 		}
 	}
-	if c.VolumeMounts[0].Name != m.set.Spec.VolumeClaimTemplates[0].Name || !slices.Contains(settings, dir+"="+c.VolumeMounts[0].MountPath) {
+	if dir != "" && (c.VolumeMounts[0].Name != m.set.Spec.VolumeClaimTemplates[0].Name || !slices.Contains(settings, dir+"="+c.VolumeMounts[0].MountPath)) {
 		t.Error("the data is not on the volume")
 	}
 	preStop, err := url.Parse(c.Lifecycle.PreStop.HTTPGet.Path)
@@ -168,7 +170,7 @@ func checkReferences(t *testing.T, m manifest, probes, dir string) {
 	}
 }
 
-var statefulSets = []string{"kv.yaml", "orders-statefulset.yaml"}
+var statefulSets = []string{"kv.yaml", "orders-statefulset.yaml", "polls.yaml"}
 
 // A wrong cluster domain would keep the first pods apart, and a rolling update could not correct it.
 func TestPodNamesOmitTheClusterDomain(t *testing.T) {
@@ -223,7 +225,7 @@ func TestNetworkPoliciesAdmitClients(t *testing.T) {
 	admitsClients := func(r networking.NetworkPolicyIngressRule) bool {
 		return r.Ports[0].Port.StrVal == "cluster" && slices.ContainsFunc(r.From, wholeNamespace)
 	}
-	for _, file := range []string{"orders.yaml", "orders-statefulset.yaml"} {
+	for _, file := range []string{"orders.yaml", "orders-statefulset.yaml", "polls.yaml"} {
 		var network networking.NetworkPolicy
 		for _, d := range documents(t, file) {
 			if d.Kind == "NetworkPolicy" {

@@ -92,7 +92,7 @@ spec:
         - {name: PANDO_PROBES, value: "0.0.0.0:7081"}
         - {name: PANDO_SECRET, valueFrom: {secretKeyRef: {name: orders, key: secret}}}
         - {name: PANDO_TOKEN, valueFrom: {secretKeyRef: {name: orders, key: token}}}
-        - {name: ORDERS_PASSWORD, valueFrom: {secretKeyRef: {name: orders, key: password}}} # for the shop's HTTP API
+        - {name: ORDERS_PASSWORD, valueFrom: {secretKeyRef: {name: orders, key: password, optional: true}}} # only for the shop's HTTP API
         - {name: GOMEMLIMIT, value: 3600MiB} # about 90% of the memory limit
         ports:
         - {name: cluster, containerPort: 7101}

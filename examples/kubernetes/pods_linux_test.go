@@ -53,8 +53,8 @@ func newStatefulSet(t *testing.T) *podSet {
 
 func newPodSet(t *testing.T, c core.Container, dnsName func(pod int) string) *podSet {
 	s := &podSet{t: t, container: c, dnsName: dnsName, program: proctest.Build(t, "examples/"+c.Name), dir: t.TempDir(), ports: map[string]string{}, configMaps: map[string]string{}}
-	free := proctest.Ports(t, 5)
-	for i, port := range []string{"7001", "7080", "7081", "7101", "8081"} {
+	free := proctest.Ports(t, 6)
+	for i, port := range []string{"7001", "7080", "7081", "7101", "8080", "8081"} {
 		_, s.ports[port], _ = net.SplitHostPort(free[i])
 	}
 	for _, address := range proctest.Ports(t, len(s.pods)) {
