@@ -71,7 +71,7 @@ func runFleet(t *testing.T, n int, service func(store.Store) clusterd.Service, t
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		if f.disks[i] == nil {
-			f.disks[i] = &slowCopies{}
+			f.disks[i] = &slowCopies{Memory: store.Memory{Fault: f.awaitCheck}}
 		}
 		cfg := clusterd.Config{Services: []clusterd.Service{service(f.disks[i])}, Logger: slog.New(slog.DiscardHandler)}
 		if i > n {
@@ -151,7 +151,15 @@ func (f *fleet) awaitPrimaryOn(i int) {
 	}
 }
 
-// checkCopies counts the replicas that nodes would load from the remaining disks.
+// awaitCheck delays a write while checkCopies reads the disks.
+func (f *fleet) awaitCheck([]store.Op, bool) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return nil
+}
+
+// checkCopies counts the replicas that nodes would load from the remaining disks. No write begins meanwhile, because
+// a move takes no virtual time: the count could miss a replica on its new disk, and then on its old one.
 func (f *fleet) checkCopies() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
