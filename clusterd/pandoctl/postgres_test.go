@@ -150,7 +150,7 @@ func (s *movingShop) copyAfterMistakes() {
 	s.exec(`UPDATE typo.cluster SET name = 'shop'`)
 	s.pandoctl(copyArgs(s.dirs, "-schema", "typo"), 0, "was already complete")
 
-	page, err := os.ReadFile("../../docs/entities/moving-to-postgres.md")
+	page, err := os.ReadFile("../../docs/entities/postgres.md")
 	s.must(err)
 	s.exec(string(regexp.MustCompile(`TRUNCATE [^;]+`).Find(page)))
 	report, err := pgimport.Copy(s.Context(), pgimport.Config{Sources: s.dirs, URL: s.url, Cluster: "shop"})

@@ -133,13 +133,13 @@ func TestManualHasTheTestedSubscribe(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	manual, err := os.ReadFile(filepath.Join(root, "docs/entities/streams.md"))
+	manual, err := os.ReadFile(filepath.Join(root, "docs/entities/live.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	_, function, found := strings.Cut(string(script), "function subscribe(")
 	if !found || !strings.Contains(string(manual), function) {
-		t.Error("the function subscribe differs between api.js and streams.md")
+		t.Error("the function subscribe differs between api.js and live.md")
 	}
 }
 

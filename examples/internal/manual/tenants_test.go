@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
 )
 
-// This file has the code of docs/entities/data.md.
+// This file follows docs/entities/data.md, and "Finishing a migration" in docs/entities/versioning.md.
 
 type Board struct{ Owner string }
 
