@@ -22,6 +22,7 @@ type push struct {
 	nextBatchAt time.Time
 	number      uint64
 	backlogs    map[member.Node]*backlog
+	newestView  uint64 // that a report has named
 	waiting
 }
 
@@ -226,6 +227,7 @@ func (m *Machine) dispatch(parcels []gossip.Parcel[batchID, []*Entry]) {
 		if c.Report != 0 {
 			m.send(c.To, &spreadpb.Packet_Report{Report: &spreadpb.Report{
 				Batch: batchToProto(c.Key), Ticket: c.Ticket, Report: uint32(c.Report), Missing: nodesToProto(c.Missing),
+				View: max(m.view.Number, m.push.newestView),
 			}})
 		} else if m.backlogTo(c.To).add(m.now, sentPush{c.Ticket, sizeOf(c.Load)}) {
 			m.send(c.To, &spreadpb.Packet_Push{Push: &spreadpb.Push{
@@ -241,11 +243,7 @@ func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 	if b, size := m.push.backlogs[from], sizeOf(entries); b != nil && size >= batchBytes { // more full batches may delay this peer's reports
 		b.allow(m.now, size)
 	}
-	if m.join.ready {
-		for _, e := range entries {
-			m.merge(e)
-		}
-	} else if !m.join.bufferReceived(entries) { // forward them without a report, which would claim that this node has them
+	if !m.acceptPushed(entries) { // forward them without a report, which would claim that this node has them
 		m.push.number++
 		m.push.tree.Begin(m.now, batchID{m.cfg.Self, m.push.number}, entries, nodesFromProto(n.Share), m.cfg.Rand)
 		return
@@ -253,7 +251,23 @@ func (m *Machine) handlePush(from member.Node, n *spreadpb.Push) {
 	m.push.tree.Take(m.now, from, batchFromProto(n.Batch), n.Ticket, entries, nodesFromProto(n.Share))
 }
 
+// acceptPushed merges or buffers entries, and reports whether it has kept them all. A relay may pass on the row
+// of a new member before this node has the view with that member.
+func (m *Machine) acceptPushed(entries []*Entry) bool {
+	if !m.join.ready {
+		return m.join.bufferReceived(entries)
+	}
+	for _, e := range entries {
+		m.merge(e)
+	}
+	return !slices.ContainsFunc(entries, func(e *Entry) bool {
+		_, removed := m.removedAt[e.Stamp.Node]
+		return e.Owned && !removed && !m.view.hasUID(e.Stamp.Node)
+	})
+}
+
 func (m *Machine) handleReport(from member.Node, r *spreadpb.Report) {
+	m.push.newestView = max(m.push.newestView, r.View)
 	if b := m.push.backlogs[from]; b != nil {
 		b.answered(m.now, r.Ticket)
 	}
@@ -380,8 +394,8 @@ func (m *Machine) levelReached(w *wait) bool {
 		return (uid == m.cfg.Self.UID || w.acks[uid] && m.active[uid]) && !m.needsFlush(w, uid)
 	}
 	now := m.view.voters()
-	if w.level == All {
-		return !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })
+	if w.level == All { // a newer view may have a member that has copied the tables before the write arrived
+		return m.view.Number >= m.push.newestView && !slices.ContainsFunc(now.Uids, func(uid uint64) bool { return !has(uid) })
 	}
 	for _, view := range append(m.voters, now) {
 		n := 0

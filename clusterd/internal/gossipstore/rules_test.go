@@ -22,7 +22,7 @@ var withoutOne = []struct {
 	{"refuse", rules{refuse: true}, random(16), "again"},
 	{"confirmed", rules{confirmed: true}, random(165), "deleted at"},
 	{"keep", rules{keep: true}, random(121), "deleted at"},
-	{"welcome", rules{welcome: true}, random(122), "deleted at"},
+	{"welcome", rules{welcome: true}, random(273), "deleted at"},
 	{"halfway", rules{halfway: true}, purgeWhileCutOff, "differ"},
 	{"disown", rules{disown: true}, unsubscribeWhileAway, "deleted at"},
 	{"copy first", rules{copyFirst: true}, random(3), "differ"},

@@ -515,6 +515,7 @@ type Report struct {
 	Ticket        uint64                 `protobuf:"varint,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	Report        uint32                 `protobuf:"varint,3,opt,name=report,proto3" json:"report,omitempty"` // 1 begun, 2 partial, 3 final
 	Missing       []*Node                `protobuf:"bytes,4,rep,name=missing,proto3" json:"missing,omitempty"`
+	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"` // the newest that the sender has, or that has been reported to it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -575,6 +576,13 @@ func (x *Report) GetMissing() []*Node {
 		return x.Missing
 	}
 	return nil
+}
+
+func (x *Report) GetView() uint64 {
+	if x != nil {
+		return x.View
+	}
+	return 0
 }
 
 // Pull requests the entries that the sender lacks in some parts of the hash tree.
@@ -1301,12 +1309,13 @@ const file_pando_spread_spread_proto_rawDesc = "" +
 	"\x05batch\x18\x01 \x01(\v2\x18.pando.spread.v1.BatchIDR\x05batch\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12+\n" +
 	"\x05share\x18\x03 \x03(\v2\x15.pando.spread.v1.NodeR\x05share\x12(\n" +
-	"\x04rows\x18\x04 \x03(\v2\x14.pando.spread.v1.RowR\x04rows\"\x99\x01\n" +
+	"\x04rows\x18\x04 \x03(\v2\x14.pando.spread.v1.RowR\x04rows\"\xad\x01\n" +
 	"\x06Report\x12.\n" +
 	"\x05batch\x18\x01 \x01(\v2\x18.pando.spread.v1.BatchIDR\x05batch\x12\x16\n" +
 	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\x12\x16\n" +
 	"\x06report\x18\x03 \x01(\rR\x06report\x12/\n" +
-	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\"\xa2\x01\n" +
+	"\amissing\x18\x04 \x03(\v2\x15.pando.spread.v1.NodeR\amissing\x12\x12\n" +
+	"\x04view\x18\x05 \x01(\x04R\x04view\"\xa2\x01\n" +
 	"\x04Pull\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x124\n" +
 	"\x06former\x18\x02 \x01(\v2\x1c.pando.spread.v1.FormerStateR\x06former\x12+\n" +
