@@ -49,8 +49,6 @@ type sim struct {
 	sameEpoch bool // of all machines: what goes wrong is a panic then
 
 	refusals map[uint64]int // by view; each may leave half of an exchange by load undone
-	// pinnedNumbered counts the refusals that have kept a numbered entity, which shared its slot with a pinned one.
-	pinnedNumbered int
 }
 
 // run is what the model knows of a slot that is watched: who has its state.
@@ -294,15 +292,13 @@ func (s *sim) do(n *simNode, a Action) {
 		s.logf("%s runs %s: %d slots, %d with states", n, a.Kind, a.Slots.Len(), len(a.States))
 		s.run(n, a)
 	case Release:
-		if a.KeepPinned && s.rnd.IntN(2) == 0 {
+		// Numbered entities always run, so their kind accepts a restart and has no pins.
+		if a.KeepPinned && s.view.numberedCount(a.Kind) == 0 && s.rnd.IntN(2) == 0 {
 			if s.refusals == nil {
 				s.refusals = map[uint64]int{}
 			}
 			s.refusals[n.m.view.Number]++
 			pinned := a.Slots.First(1)
-			if numberedSlots(s.view.numberedCount(a.Kind)).Has(slices.Collect(pinned.Slots())[0]) {
-				s.pinnedNumbered++
-			}
 			a.Slots.Subtract(pinned)
 			_ = n.m.Step(s.now, Refused{a.Kind, pinned})
 			s.after(s.within(3*time.Second), func() { s.unpin(n, a.Kind) })
@@ -428,8 +424,8 @@ func (s *sim) settled() {
 		if limit := 1 + 2*s.refusals[s.view.Number]; slices.Max(held)-slices.Min(held) > limit {
 			s.fail("%s: hosts have %v slots, want a difference of %d at most", kind, held, limit)
 		}
-		if limit := 1 + 2*s.pinnedNumbered; slices.Max(numbered)-slices.Min(numbered) > limit {
-			s.fail("%s: hosts have %v numbered entities, want a difference of %d at most", kind, numbered, limit)
+		if slices.Max(numbered)-slices.Min(numbered) > 1 {
+			s.fail("%s: hosts have %v numbered entities, want a difference of 1 at most", kind, numbered)
 		}
 		if !all.Equal(slots.All()) {
 			s.fail("%s: %d slots are somewhere, want all", kind, all.Len())
