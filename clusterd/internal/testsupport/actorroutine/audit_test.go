@@ -1,10 +1,7 @@
 package actorroutine
 
 import (
-	"fmt"
 	"maps"
-	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,6 +14,7 @@ const drainTime = 15 * time.Second
 
 // audit compares what happens in the game with what Pando promises. It is safe for concurrent use.
 type audit struct {
+	faults
 	slowCodec atomic.Bool // new notes are slow to encode and decode
 
 	mu         sync.Mutex
@@ -43,9 +41,6 @@ type audit struct {
 	delegated  map[request]string        // the address of the delegate
 	unreported map[string]int            // by address: discarded matches, less those in warnings
 	warnings   []string
-
-	faultsMu sync.Mutex          // may be locked while mu is held
-	faults   map[string][]string // by heading
 }
 
 func newAudit() *audit {
@@ -58,8 +53,8 @@ func newAudit() *audit {
 	return a
 }
 
-// reset begins the next operation, and returns the faults of the previous one.
-func (a *audit) reset() (faults map[string][]string) {
+// reset begins the next operation, and returns the reports of the previous one.
+func (a *audit) reset() []string {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.exempt, a.failedAsks, a.warnings = exemptions{}, nil, nil
@@ -68,21 +63,11 @@ func (a *audit) reset() (faults map[string][]string) {
 	a.watches, a.departed = map[string]stream{}, map[stream]bool{}
 	a.handled, a.dropped = map[request]*actor.System{}, map[request]bool{}
 	a.delegated, a.unreported = map[request]string{}, map[string]int{}
-
-	a.faultsMu.Lock()
-	defer a.faultsMu.Unlock()
-	faults, a.faults = a.faults, map[string][]string{}
-	return faults
-}
-
-func (a *audit) fail(heading, format string, args ...any) {
-	a.faultsMu.Lock()
-	defer a.faultsMu.Unlock()
-	a.faults[heading] = append(a.faults[heading], fmt.Sprintf(format, args...))
+	return a.takeReports()
 }
 
 // conclude ends an operation whose load has stopped. It returns a report for each kind of fault.
-func (a *audit) conclude() (reports []string) {
+func (a *audit) conclude() []string {
 	a.expectTicks()
 	for began := time.Now(); !a.drained() && time.Since(began) < drainTime; {
 		time.Sleep(transitTime)
@@ -93,13 +78,7 @@ func (a *audit) conclude() (reports []string) {
 	a.checkWatches()
 	a.checkAsks()
 	a.checkWarnings()
-	for heading, cases := range a.reset() {
-		slices.Sort(cases)
-		examples := strings.Join(cases[:min(len(cases), 5)], "\n")
-		reports = append(reports, fmt.Sprintf("%s (%d):\n%s", heading, len(cases), examples))
-	}
-	slices.Sort(reports)
-	return reports
+	return a.reset()
 }
 
 func (a *audit) drained() bool {

@@ -46,6 +46,7 @@ func (r *routine) dialer(name string) func(context.Context, string) (net.Conn, e
 			return nil, err
 		}
 		r.dialed.Store(link{name, address}, true)
+		r.audit.expectGateway(link{name, address})
 		return stallingConn{conn, r, address}, nil
 	}
 }

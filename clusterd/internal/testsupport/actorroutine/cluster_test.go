@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -27,7 +26,7 @@ import (
 const (
 	clusterName  = "game"
 	initialNodes = 4
-	maxLatency   = 100 * time.Millisecond // of a slow link, in each direction
+	shards       = 4
 
 	// transitTime is ample for a message or a subscription to arrive.
 	transitTime = time.Second
@@ -35,32 +34,26 @@ const (
 
 // routine is the cluster of TestRoutine, and its operator.
 type routine struct {
-	*clustertest.Kit
+	operator[*player]
 	*game
-	seed      uint64
-	rnd       *rand.Rand
 	stores    map[int]*store.Memory
-	members   map[int]*player // by running node
-	clients   []*player       // oldest first
-	paused    atomic.Value    // the address of the paused node, if any
-	dialed    sync.Map        // each link for which there has been a connection
-	readDelay atomic.Int64    // how late the clients receive
-	processes int             // numbers the players
-	pace      time.Duration   // 0 while there is no load
+	clients   []*player     // oldest first
+	paused    atomic.Value  // the address of the paused node, if any
+	dialed    sync.Map      // each link for which there has been a connection
+	readDelay atomic.Int64  // how late the clients receive
+	processes int           // numbers the players
+	pace      time.Duration // 0 while there is no load
 }
 
 func newRoutine(seed uint64) *routine {
-	return &routine{
-		game: newGame(seed%2 == 0), seed: seed, rnd: rand.New(rand.NewPCG(seed, 0)),
-		stores: map[int]*store.Memory{}, members: map[int]*player{},
-	}
+	return &routine{operator: newOperator[*player](seed), game: newGame(seed%2 == 0), stores: map[int]*store.Memory{}}
 }
 
 func (r *routine) configure(i int) clusterd.Config {
 	if r.stores[i] == nil {
 		r.stores[i] = new(store.Memory)
 	}
-	backend := embedded.New(durable.Config{Store: r.stores[i], Shards: 4})
+	backend := embedded.New(durable.Config{Store: r.stores[i], Shards: shards})
 	typed := entity.Host(backend, deposit.Handle(addCoins), saveRecord.Handle(setCount), loadRecord.Handle(getCount))
 	cfg := clusterd.Config{
 		Name: clusterName, Seeds: []string{}, FoundAlone: len(r.members) == 0, Expose: []string{"*"},
@@ -157,7 +150,7 @@ func (r *routine) prepareLeave(i int) (leave func()) {
 func (r *routine) pause(i int, wait func()) {
 	p, uid := r.members[i], r.Node(i).Self().UID
 	r.logf("pause node %d", i)
-	r.audit.expectFailure(p.sys, append(r.entitiesOn(i), p.name))
+	r.audit.expectFailure(p.sys, append(r.dependents(i, 0), p.name))
 	r.Freeze(i)
 	r.paused.Store(r.Address(i))
 	wait()
@@ -205,20 +198,6 @@ func (r *routine) balanced() bool {
 	return true
 }
 
-// slowLinks slows one link of the subject and one random link. A detour is then faster than either.
-func (r *routine) slowLinks(subject int) {
-	for a := 1; a <= r.Len(); a++ {
-		for b := 1; b < a; b++ {
-			r.Slow(a, b, 0)
-		}
-	}
-	for _, a := range []int{subject, r.shuffled()[0]} {
-		b, latency := r.others(a)[0], r.between(maxLatency/5, maxLatency)
-		r.logf("latency of %v between nodes %d and %d", latency, a, b)
-		r.Slow(a, b, latency)
-	}
-}
-
 func (r *routine) startLoad(pace time.Duration) {
 	r.pace = pace
 	for _, p := range r.players() {
@@ -244,37 +223,3 @@ func (r *routine) nextName(prefix string) string {
 	r.processes++
 	return fmt.Sprint(prefix, "-", r.processes)
 }
-
-func (r *routine) running() []int { return slices.Sorted(maps.Keys(r.members)) }
-
-// shuffled returns the running nodes in a random order.
-func (r *routine) shuffled() []int {
-	all := r.running()
-	r.rnd.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	return all
-}
-
-// others is like shuffled, but omits one node.
-func (r *routine) others(node int) []int {
-	return slices.DeleteFunc(r.shuffled(), func(i int) bool { return i == node })
-}
-
-func (r *routine) oneIn(n int) bool { return r.rnd.IntN(n) == 0 }
-
-func (r *routine) between(least, most time.Duration) time.Duration {
-	return (least + time.Duration(r.rnd.Int64N(int64(most-least)))).Truncate(time.Millisecond)
-}
-
-func (r *routine) check(err error) {
-	r.T.Helper()
-	if err != nil {
-		r.T.Fatal(err)
-	}
-}
-
-func (r *routine) logf(format string, args ...any) {
-	r.T.Helper()
-	r.T.Log(clock(time.Now()), fmt.Sprintf(format, args...))
-}
-
-func clock(t time.Time) string { return t.UTC().Format("04:05.000") }

@@ -58,7 +58,7 @@ func (r *routine) crash(subject int) {
 
 // fullyReplicated reports whether every shard has all its replicas on running nodes. A node that has left
 // keeps its replicas for durable.Config.Rebuild. A crash in that period can leave a shard without a majority,
-// and the leave of its last host may then time out: see "Stalled work" in docs/reference/limits.md.
+// and the leave of its last host may then time out: see "Stalled work" in docs/start/guarantees.md.
 func (r *routine) fullyReplicated() bool {
 	const replicas = 3 // the default
 	nodes := r.running()

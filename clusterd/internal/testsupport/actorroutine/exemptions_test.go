@@ -20,7 +20,7 @@ type exemptions struct {
 
 	failedNode *actor.System // paused or crashed
 	crash      bool
-	failed     []string // its player and entities, and after a crash its clients
+	failed     []string // its player, entities and clients
 	inherited  []string // the entities that it took over from a leaving node before it crashed
 }
 
@@ -87,6 +87,15 @@ func (a *audit) expectFailure(node *actor.System, names []string) {
 	}
 }
 
+// expectGateway is called when a client connects to a node, which may have failed.
+func (a *audit) expectGateway(l link) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if node := a.exempt.failedNode; node != nil && node.Address() == l.address && !a.exempt.crash {
+		a.exempt.failed = append(a.exempt.failed, l.client)
+	}
+}
+
 func (a *audit) expectOverload() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -98,13 +107,13 @@ func (e exemptions) hasFailure() bool { return len(e.failed) > 0 }
 func (e exemptions) hasLeft(name string) bool { return slices.Contains(e.left, name) }
 
 // affects reports whether a sender or receiver may depend on the failed node. Any router may use it as a
-// routee, and any client may come to use a paused node as its gateway.
+// routee.
 func (e exemptions) affects(name string) bool {
-	return slices.Contains(e.failed, name) || e.hasFailure() && (isClient(name) && !e.crash || name == anyRoutee)
+	return slices.Contains(e.failed, name) || e.hasFailure() && name == anyRoutee
 }
 
 // mayFollowIntoCrash reports whether a leaving node may have forwarded an ask to the crashed node. Its caller
-// then times out: see "Forwarded asks" in docs/reference/limits.md. handledBy is nil if no node handled the ask.
+// then times out: see "Lost messages" in docs/start/guarantees.md. handledBy is nil if no node handled the ask.
 func (e exemptions) mayFollowIntoCrash(entity string, handledBy *actor.System) bool {
 	return slices.Contains(e.inherited, entity) && (handledBy == nil || handledBy == e.failedNode)
 }

@@ -103,13 +103,7 @@ func (r *routine) play(op operation) {
 	r.awaitMoves()
 	time.Sleep(r.between(transitTime/2, transitTime)) // the new instances get messages too
 	r.stopLoad()
-	r.conclude(op.name)
-}
-
-func (r *routine) conclude(operation string) {
-	for _, fault := range r.audit.conclude() {
-		r.T.Errorf("%s: %s", operation, fault)
-	}
+	r.reportFaults(op.name, r.audit.conclude())
 }
 
 // stopCluster ends the game in one of three ways. The matches must be able to save unless the nodes stop in turn.
@@ -139,7 +133,7 @@ func (r *routine) stopCluster() {
 		r.check(r.Node(i).Err())
 	}
 	r.audit.checkAllStopped()
-	r.conclude(how)
+	r.reportFaults(how, r.audit.conclude())
 }
 
 // briefMember adds a node that leaves within a second, so that the same entities move twice.
