@@ -13,7 +13,7 @@ import (
 //
 // A timer ends with the behavior that has set it, except in an entity that keeps its state through a move or
 // restart. There it continues, and a Timer inside the State of a sharding.Movable still stops it. The doc of
-// sharding.Mover has the rules. A Timer cannot be part of a message to another node, or of a stored value.
+// sharding.Mover has the rules. It cannot be in a message to another node, or stored outside a saved entity's State.
 type Timer struct{ t *timer }
 
 // Stop cancels the message, even if it is already queued. Any goroutine may call it. If called from

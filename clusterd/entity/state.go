@@ -35,7 +35,12 @@ func (d *kindDecl) decode(ctx context.Context, sys *actor.System, stored []byte,
 	if len(stored) == 0 {
 		return l, nil
 	}
-	l.version, l.data = shardstate.SplitState(stored)
+	version, data := shardstate.SplitState(stored)
+	return d.decodeVersion(ctx, sys, version, data, state, writable)
+}
+
+func (d *kindDecl) decodeVersion(ctx context.Context, sys *actor.System, version int, data []byte, state any, writable bool) (l loaded, failure *durablepb.Outcome) {
+	l.version, l.data = version, data
 	reader, ok := d.readers[l.version]
 	switch {
 	case !ok && l.version > d.version:
@@ -84,7 +89,7 @@ func runTurn[S any](k *kindDecl, t *typed.Turn, h *host, invoke invoker[*Context
 	c.Context = &c.scope
 	defer c.scope.ended.Store(true)
 	outcome := invoke(t, c)
-	if outcome.Status != durablepb.Outcome_OK {
+	if outcome.Status != durablepb.Outcome_OK || c.scope.hasRawState {
 		return outcome
 	}
 	if t.Deleted() {
