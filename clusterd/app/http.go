@@ -40,12 +40,12 @@ type httpServer struct {
 }
 
 // listenHTTP also replaces HTTPAddress with the address that is bound, if any.
-func (c *Config) listenHTTP() (*httpServer, error) {
+func (c *Config) listenHTTP(listen func() (net.Listener, error)) (*httpServer, error) {
 	if c.HTTP == nil {
 		c.HTTPAddress = ""
 		return new(httpServer), nil
 	}
-	listener, err := net.Listen("tcp", c.HTTPAddress)
+	listener, err := listen()
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"slices"
 	"sync"
@@ -16,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/sandbox"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/store/datadir"
@@ -32,8 +34,16 @@ import (
 // second before its context is canceled, because an EventSource reconnects.
 //
 // Outside development, upgrades of Pando's protocol wait for pandoctl finalize, which ends the chance to roll back.
+//
+// To test a Config on several nodes in virtual time, pass it to clustertest.RunApp.
 func (c Config) Run(ctx context.Context) error {
-	if err := c.run(ctx, parseEnvironment(os.Environ())); err != nil {
+	var err error
+	if box := sandbox.FromContext(ctx); box != nil {
+		err = c.runInSandbox(ctx, box)
+	} else {
+		err = c.run(ctx, parseEnvironment(os.Environ()))
+	}
+	if err != nil {
 		return fmt.Errorf("app: %w", err)
 	}
 	return nil
@@ -59,7 +69,7 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer adminServer.Close()
 	c.AdminAddress = adminServer.Address()
-	web, err := c.listenHTTP()
+	web, err := c.listenHTTP(func() (net.Listener, error) { return net.Listen("tcp", c.HTTPAddress) })
 	if err != nil {
 		return settingError(envHTTP, err)
 	}
@@ -79,13 +89,9 @@ func (c Config) run(ctx context.Context, env environment) error {
 	}
 	defer node.Close()
 	// The probes must not report readiness before the HTTP server has its handler.
-	route := func() error { return web.route(node, c.HTTP) }
-	if c.OnStart == nil {
-		if err := route(); err != nil {
-			return err
-		}
+	if err := c.serveHTTP(node, web); err != nil {
+		return err
 	}
-	web.serve(node, &c)
 	if err := errors.Join(adminServer.Attach(node, c.Admin), admin.NotifySystemd(ctx, node)); err != nil {
 		return err
 	}
@@ -94,14 +100,29 @@ func (c Config) run(ctx context.Context, env environment) error {
 		return nil
 	})
 	node.System().Log().Info("serving", "http", c.HTTPAddress, "admin", c.AdminAddress, "version", c.Cluster.Version)
-	if c.OnStart != nil {
-		hook.begin(ctx, route)
-	}
+	c.callOnStart(ctx, node, web, hook)
 	go name.watch(ctx, node)
 	if stopsOnConflict {
 		return errors.Join(c.runUntilConflict(ctx, node), hook.err(), web.err())
 	}
 	return errors.Join(node.Run(ctx), hook.err(), web.err(), name.err())
+}
+
+// serveHTTP starts the HTTP server. If there is an OnStart, callOnStart gives it its handler.
+func (c *Config) serveHTTP(node *clusterd.Node, web *httpServer) error {
+	if c.OnStart == nil {
+		if err := web.route(node, c.HTTP); err != nil {
+			return err
+		}
+	}
+	web.serve(node, c)
+	return nil
+}
+
+func (c *Config) callOnStart(ctx context.Context, node *clusterd.Node, web *httpServer, hook *startup) {
+	if c.OnStart != nil {
+		hook.begin(ctx, func() error { return web.route(node, c.HTTP) })
+	}
 }
 
 // addServices appends the services of this package that the program has not listed itself.
@@ -196,12 +217,16 @@ func (c Config) startEmbedded(ctx context.Context) (*clusterd.Node, error) {
 	stored, err := layout.ShardCount(data) // the backend reports a damaged store, with a remedy
 	c.log().Info("opened the store", "dir", c.absoluteDir(), "new", stored == 0 && err == nil)
 	c.Embedded.Store, c.Embedded.Shards = data, cmp.Or(c.Embedded.Shards, stored)
-	host := c.Entities.Host(embedded.New(c.Embedded), c.Handlers...)
-	c.Cluster.Services = slices.Concat([]clusterd.Service{host}, c.Cluster.Services)
+	c.addEmbeddedHost()
 	c.Cluster.DeriveTLS = c.derivesTLS()
 	node, err := clusterd.Start(ctx, c.Cluster)
 	if err != nil {
 		return nil, errors.Join(err, data.Close())
 	}
 	return node, nil
+}
+
+func (c *Config) addEmbeddedHost() {
+	host := c.Entities.Host(embedded.New(c.Embedded), c.Handlers...)
+	c.Cluster.Services = slices.Concat([]clusterd.Service{host}, c.Cluster.Services)
 }

@@ -15,6 +15,8 @@
 //		})
 //	}
 //
+// [RunApp] does the same for a program of package app, from the Config that its main function runs.
+//
 // Nodes are numbered from 1. The test runs in a [testing/synctest] bubble, where time advances only
 // while all goroutines are blocked, so time.Sleep in the test or in an actor takes no real time.
 //

@@ -94,6 +94,7 @@ func (k *Kit) Kill(i int) {
 	}
 	n.down.Store(true)
 	k.net.Kill(n.address)
+	k.net.Kill(httpAddress(i))
 	close(n.killed)
 	if n.frozen { // or its actors would handle what waits for them as soon as the gate opens
 		over, cancel := context.WithCancel(context.Background())
@@ -104,6 +105,7 @@ func (k *Kit) Kill(i int) {
 	n.frozen = false
 	k.updateLinks(i)
 	<-n.node.Done()
+	_ = n.program.wait() // a killed process has no result
 }
 
 // Restart starts a node that was killed, or that has left or was removed, at
@@ -139,6 +141,11 @@ func (k *Kit) Thaw(i int) {
 
 func (k *Kit) updateLinks(i int) {
 	k.T.Helper()
+	if k.nodeAt(i).frozen {
+		k.net.Cut(browser, httpAddress(i))
+	} else {
+		k.net.Heal(browser, httpAddress(i))
+	}
 	for j := 1; j <= len(k.nodes); j++ {
 		if j != i {
 			k.updateLink(i, j)

@@ -3,6 +3,7 @@ package clustertest
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/memnet"
 )
@@ -26,10 +28,12 @@ type Kit struct {
 	// T is the test inside the synctest bubble. Its Context is canceled when the nodes stop.
 	T *testing.T
 
-	cfg   func(i int) clusterd.Config
-	net   *memnet.Network
-	nodes []*node         // node i is nodes[i-1]
-	cuts  map[[2]int]bool // one-way links that the test has cut
+	cfg     func(i int) clusterd.Config
+	app     func(i int) func(context.Context) error // nil except in RunApp
+	initial int                                     // the number of nodes at the start
+	net     *memnet.Network
+	nodes   []*node         // node i is nodes[i-1]
+	cuts    map[[2]int]bool // one-way links that the test has cut
 }
 
 // node is the kit's state for one address. Restart replaces its process.
@@ -40,6 +44,19 @@ type node struct {
 	gate    *harness.Gate
 	down    atomic.Bool // read by the node's dials too
 	frozen  bool
+
+	program *program // nil except in RunApp
+	disk    store.Memory
+}
+
+// stopped reports whether the node was killed or has left.
+func (n *node) stopped() bool {
+	select {
+	case <-n.node.Done():
+		return true
+	default:
+		return false
+	}
 }
 
 // Run starts n nodes and calls f once all of them are Up. f must use k.T instead of t, and must not
@@ -50,8 +67,13 @@ type node struct {
 // Nodes are numbered from 1. Entities may still be moving when f starts; sleep for a second if that matters.
 func Run(t *testing.T, n int, cfg func(i int) clusterd.Config, f func(k *Kit)) {
 	t.Helper()
+	run(t, n, &Kit{cfg: cfg}, f)
+}
+
+func run(t *testing.T, n int, k *Kit, f func(k *Kit)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		k := &Kit{T: t, cfg: cfg, net: memnet.New(), cuts: make(map[[2]int]bool)}
+		k.T, k.initial, k.net, k.cuts = t, n, memnet.New(), make(map[[2]int]bool)
 		defer k.close()
 		for range n {
 			k.start(k.addNode())
@@ -69,14 +91,33 @@ func (k *Kit) addNode() int {
 	return len(k.nodes)
 }
 
-// config returns the configuration of node i.
-func (k *Kit) config(i int) clusterd.Config {
+// start starts a process for node i.
+func (k *Kit) start(i int) {
+	k.T.Helper()
+	start := k.startNode
+	if k.app != nil {
+		start = k.startApp
+	}
+	started, err := start(i)
+	if err != nil {
+		k.T.Fatalf("node %d: %v", i, err)
+	}
+	k.nodeAt(i).node = started
+}
+
+func (k *Kit) startNode(i int) (*clusterd.Node, error) {
 	var cfg clusterd.Config
 	if k.cfg != nil {
 		cfg = k.cfg(i)
 	}
+	return clusterd.Start(k.T.Context(), k.configure(i, cfg))
+}
+
+// configure completes the configuration of a new process for node i, and connects it to the kit.
+func (k *Kit) configure(i int, cfg clusterd.Config) clusterd.Config {
+	n := k.nodeAt(i)
 	cfg.Name = cmp.Or(cfg.Name, "test")
-	cfg.Listen = cmp.Or(cfg.Listen, k.nodeAt(i).address)
+	cfg.Listen = cmp.Or(cfg.Listen, n.address)
 	if cfg.Seeds == nil {
 		cfg.Seeds = []string{"n1:1", "n2:1"}
 	}
@@ -84,14 +125,6 @@ func (k *Kit) config(i int) clusterd.Config {
 		cfg.Logger = slog.New(slog.NewTextHandler(k.T.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 	}
 	cfg.Plaintext = true // the network is this process
-	return cfg
-}
-
-// start starts a process for node i.
-func (k *Kit) start(i int) {
-	k.T.Helper()
-	n := k.nodeAt(i)
-	cfg := k.config(i)
 	n.address = cfg.Listen
 	n.killed, n.gate = make(chan struct{}), &harness.Gate{}
 	n.down.Store(false)
@@ -107,11 +140,7 @@ func (k *Kit) start(i int) {
 		Small:      true,
 		Protocol:   cfg.Harness.Protocol,
 	}
-	started, err := clusterd.Start(k.T.Context(), cfg)
-	if err != nil {
-		k.T.Fatalf("node %d: %v", i, err)
-	}
-	n.node = started
+	return cfg
 }
 
 // dialer returns a dial function that fails once n is killed. The node's code keeps running while
@@ -179,7 +208,11 @@ func (k *Kit) awaitUp(i int) {
 	k.T.Helper()
 	ctx, cancel := context.WithTimeout(k.T.Context(), waitTimeout)
 	defer cancel()
-	if err := k.nodeAt(i).node.Ready(ctx); err != nil {
+	n := k.nodeAt(i)
+	if err := n.node.Ready(ctx); err != nil {
+		if n.stopped() {
+			err = errors.Join(err, n.program.wait())
+		}
 		k.T.Fatalf("node %d is not up: %v", i, err)
 	}
 }

@@ -16,30 +16,42 @@ const pollInterval = 20 * time.Millisecond
 // with "not in time: " followed by what.
 func (k *Kit) Eventually(what string, ok func() bool) {
 	k.T.Helper()
-	for deadline := time.Now().Add(waitTimeout); !ok(); time.Sleep(pollInterval) {
-		if time.Now().After(deadline) {
-			k.T.Fatalf("not in time: %s\n%s", what, k.describe())
-		}
+	if !poll(ok) {
+		k.T.Fatalf("not in time: %s\n%s", what, k.describe())
 	}
 }
 
+// poll reports whether ok returns true within waitTimeout.
+func poll(ok func() bool) bool {
+	for deadline := time.Now().Add(waitTimeout); !ok(); time.Sleep(pollInterval) {
+		if time.Now().After(deadline) {
+			return false
+		}
+	}
+	return true
+}
+
 // Settle waits until the running nodes agree on the membership. Each of them must see exactly these
-// nodes as Up and reachable, report the same leader, have converged, and hold its lease.
+// nodes as Up and reachable, report the same leader, have converged, and hold its lease. In
+// [RunApp], each must also be healthy.
 func (k *Kit) Settle() {
 	k.T.Helper()
 	var running []int
 	for i, n := range k.nodes {
-		select {
-		case <-n.node.Done(): // killed, or it has left
-		default:
+		if !n.stopped() {
 			running = append(running, i+1)
 		}
 	}
 	k.SettleAmong(running...)
+	if k.app != nil {
+		for _, i := range running {
+			k.awaitHealthy(i)
+		}
+	}
 }
 
 // SettleAmong is like Settle for one side of a network partition. It waits until the given nodes
-// agree that they are the only members.
+// agree that they are the only members, but not until they are healthy.
 func (k *Kit) SettleAmong(nodes ...int) {
 	k.T.Helper()
 	var want []string
