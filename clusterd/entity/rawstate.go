@@ -70,6 +70,10 @@ func (c rawCodec) Check() error {
 	return c.kind.state.Check()
 }
 
+func (rawCodec) Admit(ctx context.Context, sys *actor.System) error {
+	return typecheck.Of(sys).AdmitProgram(ctx)
+}
+
 func (c rawCodec) Decode(ctx context.Context, sys *actor.System, version int, data []byte, state any) (*rawstate.Unknown, error) {
 	d := c.kind
 	reflect.ValueOf(state).Elem().SetZero()

@@ -19,6 +19,9 @@ type Codec interface {
 	Version() int
 	// Check returns an error unless the state can be stored as JSON.
 	Check() error
+	// Admit waits until the node has compared its types with the stored ones, and returns an error if they conflict.
+	// An entity must not start then, because the program to which the node is rolled back could not read its changes.
+	Admit(ctx context.Context, sys *actor.System) error
 	// Decode replaces *state. It converts lower versions, and ignores dropped fields. It refuses a higher version,
 	// and a field that may have been renamed, for which it may have to query the store. The result is nil unless
 	// data has fields that this program lacks.

@@ -57,6 +57,7 @@ func NewChecker(ctx context.Context, cfg Config) *Checker {
 	c.startComparing = sync.OnceFunc(func() { go c.compare() })
 	c.startRounds = sync.OnceFunc(func() { go c.runRounds() })
 	c.verdict.Store(new(c.check.Verdict()))
+	Of(cfg.System).checker.Store(c)
 	return c
 }
 

@@ -21,7 +21,8 @@ import (
 type Guard struct {
 	sys      *actor.System
 	log      *slog.Logger
-	host     atomic.Pointer[host] // nil in a client
+	host     atomic.Pointer[host]    // nil in a client
+	checker  atomic.Pointer[Checker] // nil in a client
 	conflict chan string
 
 	mu        sync.Mutex
@@ -106,6 +107,24 @@ func (g *Guard) Refuse(s *shape.Subject, p *shape.Problem) *durablepb.Outcome {
 		g.log.Error("entity work is refused because of unknown fields", "error", p)
 	}
 	return typed.Refused("%v", p)
+}
+
+// AdmitProgram waits until this node's program is allowed to write, and returns an error if it is refused. A client
+// has no check, and is admitted.
+func (g *Guard) AdmitProgram(ctx context.Context) error {
+	c := g.checker.Load()
+	if c == nil || c.MayWrite() {
+		return nil
+	}
+	c.startComparing()
+	c.await(ctx, func() bool { return c.Verdict().Decided() })
+	switch v := c.Verdict(); {
+	case v.MayWrite():
+		return nil
+	case v.Decided():
+		return fmt.Errorf("this node cannot read the stored types: %s", v.Conflicts.Reason())
+	}
+	return fmt.Errorf("check the stored types: %w", ctx.Err())
 }
 
 // HostsOneVersion reports whether this node hosts entities, and all nodes run the same program.
