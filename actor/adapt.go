@@ -39,7 +39,15 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	if to.PID().Address != EntityAddress {
 		a.watchTarget()
 	}
+	if owner, ok := to.local().entityInbox().(adapterOwner); ok {
+		owner.AddAdapter(a.self, reflect.TypeFor[A]())
+	}
 	return Ref[A]{RefData: refData{pid: a.self, sys: to.RefData.sys}}
+}
+
+// adapterOwner is the mailbox of an entity, whose subscriptions can pass from an adapter to its successor.
+type adapterOwner interface {
+	AddAdapter(pid *pa.PID, accepts reflect.Type)
 }
 
 // adapter is a process without a mailbox.

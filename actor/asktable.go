@@ -138,18 +138,18 @@ func (sh *askShard) removeLocked(corr uint64, c pendingAsk) {
 	}
 }
 
-// complete ends an ask with an answer. It returns false if the ask is not pending.
-func (a *askTable) complete(corr uint64, answer any) bool {
+// complete ends an ask with an answer from a node, which is "" for this one. It returns false if the ask is not pending.
+func (a *askTable) complete(corr uint64, node string, answer any) bool {
 	c, ok := a.remove(corr)
 	if ok {
-		c.complete(answer)
+		c.complete(node, answer)
 	}
 	return ok
 }
 
-func (c *pendingAsk) complete(answer any) {
+func (c *pendingAsk) complete(node string, answer any) {
 	if c.continuation != nil {
-		c.continuation.post(answer)
+		c.continuation.postFrom(node, answer)
 	} else {
 		c.replyCh <- answer // never blocks: room for one, and one answer
 	}
@@ -173,7 +173,7 @@ func (sh *askShard) armTimer(a *askTable, t, now time.Duration) {
 func (sh *askShard) expire(a *askTable) {
 	ended := sh.removeExpired(a)
 	for i := range ended {
-		ended[i].complete(refusal(ErrTimeout))
+		ended[i].complete("", refusal(ErrTimeout))
 	}
 }
 
@@ -205,7 +205,7 @@ func (sh *askShard) removeExpired(a *askTable) (ended []pendingAsk) {
 func (a *askTable) completeIf(answer any, ends func(*pendingAsk) bool) {
 	for i := range a.shards {
 		for _, c := range a.shards[i].removeIf(ends) {
-			c.complete(answer)
+			c.complete("", answer)
 		}
 	}
 }
@@ -272,7 +272,7 @@ func (a *askTable) SendUserMessage(pid *pa.PID, msg any) { a.handleAnswer(pid, p
 
 func (a *askTable) handleAnswer(to *pa.PID, id string, msg any) {
 	_, msg, from := pa.UnwrapEnvelope(msg)
-	if a.complete(correlationOf(id), msg) || IsRefusal(msg) || isAck(id, msg) {
+	if a.complete(correlationOf(id), "", msg) || IsRefusal(msg) || isAck(id, msg) {
 		return
 	}
 	a.sys.DeadLetter(to, from, msg, ErrNoAsker)

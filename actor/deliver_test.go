@@ -30,7 +30,7 @@ func (w *wire) SendUserMessage(pid *pa.PID, msg any) {
 		msg = proto.Clone(m)
 	}
 	if strings.HasPrefix(pid.Id, "$ask/") {
-		w.to.DeliverAnswer([]byte(pid.Id), from, nil, msg)
+		w.to.DeliverAnswer("", []byte(pid.Id), from, nil, msg)
 		return
 	}
 	w.to.Deliver(pid.Id, from, msg)
@@ -195,7 +195,7 @@ func TestUnawaitedRepliesAreDeadLetters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			sys := newSystem(t, actor.Config{Address: "a:1"})
 			dead := collect(sys)
-			sys.DeliverAnswer([]byte(c.id), nil, nil, c.msg)
+			sys.DeliverAnswer("", []byte(c.id), nil, nil, c.msg)
 			if got := sys.DeadLetters(); got != (actor.DeadLetterCounts{NoAsker: c.want}) {
 				t.Errorf("got %+v, want %d without an asker", got, c.want)
 			}
@@ -218,7 +218,7 @@ func FuzzDeliver(f *testing.F) {
 	f.Fuzz(func(_ *testing.T, id string) {
 		sys.Deliver(id, nil, "m")
 		sys.Deliver(id, pa.NewPID("a:1", id), "m")
-		sys.DeliverAnswer([]byte("$ask/"+id), nil, nil, "m")
+		sys.DeliverAnswer("", []byte("$ask/"+id), nil, nil, "m")
 	})
 }
 

@@ -48,7 +48,7 @@ func (p *process) SendSystemMessage(pid *pa.PID, msg any) {
 	}
 	c.postSystem(msg) // a dead cell still answers a Watch
 	if t, ok := msg.(*pa.Terminated); ok && c.queuesTerminated() {
-		c.postUser((*queuedTerminated)(t))
+		c.postTerminated(t)
 	}
 }
 

@@ -81,7 +81,7 @@ func errorIn(answer any) error {
 func (s *System) answer(self *core, to replyTarget, answer any) {
 	switch {
 	case to.corr != 0:
-		if !s.asks.complete(to.corr, answer) && !IsRefusal(answer) {
+		if !s.asks.complete(to.corr, "", answer) && !IsRefusal(answer) {
 			s.DeadLetter(to.pid(), nil, answer, ErrNoAsker)
 		}
 	case to.cell != nil:

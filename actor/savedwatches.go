@@ -19,7 +19,6 @@ var _ interface {
 	SaveWatches() []byte
 	RestoreWatches(data []byte) error
 	ResumeWatches()
-	EndsWatchOfOther(msg any) bool
 } = (*core)(nil)
 
 // SaveWatches encodes the watches that the behavior has yet to handle, except those of its descendants. It returns
@@ -86,16 +85,6 @@ func (c *core) ResumeWatches() {
 			c.watch(w.pid)
 		}
 	}
-}
-
-// EndsWatchOfOther reports whether msg, from the user queue, is the Terminated of a watched actor other than a child.
-func (c *core) EndsWatchOfOther(msg any) bool {
-	t, ok := msg.(*queuedTerminated)
-	if !ok {
-		return false
-	}
-	w, ok := c.watchEndedBy((*pa.Terminated)(t))
-	return ok && !w.child
 }
 
 // noteTerminated records that a watch has ended, while its Terminated waits in the user queue. A watch that only a

@@ -52,7 +52,7 @@ func (c *inbound) deliverFrom(b *wire.Batch, i int, keep bool) (next int) {
 			pid := &pa.PID{Address: c.r.self.Address, Id: textOf(e.To, &c.table)}
 			c.r.sys.DeadLetter(pid, d.from, undecoded(textOf(e.Type, &c.table), e.Payload), err)
 		case d.answer:
-			c.r.sys.DeliverAnswer(e.To.B, d.from, e.Headers, msg)
+			c.r.sys.DeliverAnswer(c.p.address, e.To.B, d.from, e.Headers, msg)
 		case d.receiver == nil:
 			c.r.sys.DeliverWith(d.to, d.from, e.Headers, msg)
 		default:
@@ -132,7 +132,8 @@ func isAnswer(to wire.ParsedText) bool {
 // a subscriber of dead letters.
 func (c *inbound) reportPanic(v any) {
 	c.r.count.panics.Add(1)
-	c.r.log.Error("panic while handling a message", "from", c.p.address, "panic", v, "stack", string(debug.Stack()))
+	c.r.log.Error("panic while handling a message", "from", c.p.address, "panic", v, "stack", string(debug.Stack()),
+		"remedy", "fix the codec or dead-letter subscriber in the stack")
 }
 
 func (c *inbound) decoder(typ wire.ParsedText) decoder {

@@ -99,7 +99,7 @@ func (s *fakeSystem) DeliverWith(id string, from *pa.PID, header map[string]stri
 	}
 }
 
-func (s *fakeSystem) DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any) {
+func (s *fakeSystem) DeliverAnswer(_ string, id []byte, from *pa.PID, header map[string]string, msg any) {
 	s.DeliverWith(string(id), from, header, msg)
 }
 

@@ -36,7 +36,7 @@ type system interface {
 	UID() uint64
 	Proto() *pa.ActorSystem
 	DeliverWith(id string, from *pa.PID, header map[string]string, msg any)
-	DeliverAnswer(id []byte, from *pa.PID, header map[string]string, msg any)
+	DeliverAnswer(node string, id []byte, from *pa.PID, header map[string]string, msg any)
 	inlet(id string) inlet
 	Portable(pid *pa.PID) (address, id string)
 	IncarnationEnded(address string, uid uint64)
@@ -333,7 +333,8 @@ func (r *Remote) Post(to Node, service string, payload []byte) {
 	m := &post{uid: to.UID, service: service}
 	p := r.ensureValidPeer(to.Address)
 	if p == nil {
-		r.log.Error("control message dropped: invalid address or too many peers", "to", to.Address, "service", service)
+		r.log.Error("control message dropped: invalid address or too many peers", "to", to.Address, "service", service,
+			"remedy", "find the code that sends to nonexistent addresses, or raise MaxPeers")
 		r.count.controlDropped.Add(1)
 		return
 	}

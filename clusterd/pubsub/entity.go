@@ -3,6 +3,7 @@ package pubsub
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"reflect"
 	"slices"
 	"strconv"
@@ -26,6 +27,9 @@ const (
 	unclaimedTimeout = 10 * time.Second
 	claimCheck       = time.Second
 )
+
+var errAdapterCannotMove = fmt.Errorf("pubsub: the subscription could not move with the entity: "+
+	"create its adapter in Started, as the only one for its message type, and keep it in a field: %w", actor.ErrNotPortable)
 
 // entities has the subscriptions of a node's entities. It is guarded by subscribeMu.
 type entities struct {
@@ -52,6 +56,7 @@ type inherited struct {
 	Outlet  string `json:"outlet"`
 	Decodes string `json:"decodes,omitempty"` // the message type of a JSON topic
 	Adapted bool   `json:"adapted,omitempty"`
+	Adapter string `json:"adapter,omitempty"` // see [router.Subscriber.AdapterName]
 }
 
 func (i inherited) pid() *pa.PID { return pa.NewPID(i.Node, i.Outlet) }
@@ -76,11 +81,9 @@ func (es *entities) Has(owner router.Subscriber) bool { return es.of(owner) != n
 // subscribe subscribes an entity, or renews its subscription. It returns the key of a new row, or "".
 func (es *entities) subscribe(owner router.Subscriber, s subscription, b *binding) (key string, err error) {
 	var bound *outlet
-	defer func() { // without the lock, because an adapter that has stopped replies at once
-		if bound != nil && b.adapter != nil {
-			if p := inbox.ProcessOf(es.sys.Proto(), b.adapter); p != nil {
-				p.SendSystemMessage(b.adapter, &pa.Watch{Watcher: bound.self})
-			}
+	defer func() {
+		if bound != nil {
+			bound.watchAdapter()
 		}
 	}()
 	es.subscribeMu.Lock()
@@ -98,6 +101,9 @@ func (es *entities) subscribe(owner router.Subscriber, s subscription, b *bindin
 		return o.topic == s.topic && o.group == s.group && o.binding.Load().adapter.GetId() == b.adapter.GetId()
 	}) {
 		return "", nil
+	}
+	if b.adapter != nil && owner.WouldLose(b.adapter) {
+		return "", errAdapterCannotMove
 	}
 	var former *pa.PID
 	if at := slices.IndexFunc(e.inherited, func(i inherited) bool {
@@ -219,9 +225,12 @@ func (es *entities) Started(owner router.Subscriber, keptState bool, message ref
 	}
 	es.subscribeMu.Lock()
 	var lost []string
+	var adopted []*outlet
 	if e := es.of(owner); e != nil {
 		if keptState {
+			renewed := len(e.outlets)
 			e.inherited = slices.DeleteFunc(e.inherited, func(i inherited) bool { return es.adopt(e, i, message) })
+			adopted = slices.Clone(e.outlets[renewed:])
 			for _, i := range e.inherited {
 				lost = append(lost, i.Topic)
 			}
@@ -229,18 +238,25 @@ func (es *entities) Started(owner router.Subscriber, keptState bool, message ref
 		es.endInherited(e, func(inherited) bool { return true })
 	}
 	es.subscribeMu.Unlock()
+	for _, o := range adopted {
+		o.watchAdapter()
+	}
 	for _, topic := range lost {
 		es.fanOut.log.Error("entity lost a subscription; subscribe its adapter in Started", "entity", owner.Name(), "topic", topic)
 	}
 }
 
-// adopt continues a subscription that Started has not renewed, if it can. An adapter cannot move.
+// adopt continues a subscription that Started has not renewed, if it can.
 func (es *entities) adopt(e *entitySubscriber, i inherited, message reflect.Type) bool {
 	b := &binding{}
+	if adapter, accepts := e.owner.Adapter(i.Adapter); adapter != nil {
+		b.adapter, message = adapter, accepts
+		_, b.convert, _ = router.SubscriberOf(es.sys, adapter)
+	}
 	switch o := es.outletAt(i.pid()); {
-	case o != nil && !o.releasing:
+	case b.adapter == nil && o != nil && !o.releasing:
 		*b = *o.binding.Load()
-	case i.Adapted || i.Decodes != "" && i.Decodes != message.String():
+	case i.Adapted && b.adapter == nil || i.Decodes != "" && i.Decodes != message.String():
 		return false
 	case i.Decodes != "":
 		b.decoder = topics.JSONOf(message)
@@ -280,6 +296,9 @@ func (e *entitySubscriber) detachOutlets() {
 	for _, o := range e.outlets {
 		b := o.binding.Load()
 		i := inherited{Topic: o.topic, Group: o.group, Node: o.self.Address, Outlet: o.self.Id, Adapted: b.adapter != nil}
+		if i.Adapted {
+			i.Adapter = e.owner.AdapterName(b.adapter)
+		}
 		if b.decoder != nil {
 			i.Decodes = b.decoder.Type().String()
 		}

@@ -193,6 +193,15 @@ func (o *outlet) send(b *binding, msg any) {
 // SendUserMessage takes a message from a [Router], or through the ref of a [Member].
 func (o *outlet) SendUserMessage(_ *pa.PID, msg any) { o.send(o.binding.Load(), msg) }
 
+// watchAdapter must be called without subscribeMu, because an adapter that has stopped replies at once.
+func (o *outlet) watchAdapter() {
+	if adapter := o.binding.Load().adapter; adapter != nil {
+		if p := inbox.ProcessOf(o.mediator.sys.Proto(), adapter); p != nil {
+			p.SendSystemMessage(adapter, &pa.Watch{Watcher: o.self})
+		}
+	}
+}
+
 // SendSystemMessage learns that the outlet's adapter has stopped.
 func (o *outlet) SendSystemMessage(_ *pa.PID, msg any) {
 	if stopped, ok := msg.(*pa.Terminated); ok {

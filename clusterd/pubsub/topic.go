@@ -83,8 +83,11 @@ func GroupOf(opts ...Option) string {
 // in Started changes nothing. The subscription ends when the entity stops, is passivated or loses its state.
 // An entity without a state gets the same continuity if it subscribes in Started, and always runs or is remembered.
 //
-// An adapter to Context.Self cannot move. Its subscription continues if Started subscribes a new adapter to the
-// same topic and group. Otherwise a move ends it, and logs an error. Changes in Stopped do not affect the next behavior.
+// To convert the messages, an entity creates an adapter to Context.Self in Started, and subscribes that there or in any
+// handler. The subscription continues with the adapter for M that the next Started creates, or with the one that it
+// subscribes to the same topic and group. So if the entity's state moves, Subscribe returns actor.ErrNotPortable outside
+// Started unless the adapter is the only one for M that Started has created. Changes in Stopped do not affect the next
+// behavior.
 func (t Topic[M]) Subscribe(n *clusterd.Node, who actor.Ref[M], opts ...Option) error {
 	h, key, err := t.subscribe(n, who, opts)
 	if err == nil && key != "" {

@@ -204,7 +204,7 @@ func (m *Machine) Underused(now time.Time) (list []Underuse) {
 			weights += max(h.Weight, 1)
 		}
 		for _, h := range hosts {
-			own := c.peer(m.view.memberAt(string(h.Node)).Node).pinsOf(now, kind)
+			own := c.peer(m.view.MemberAt(string(h.Node)).Node).pinsOf(now, kind)
 			if share := total * max(h.Weight, 1) / weights; share >= minPinnedShare && 2*own.Len() < share {
 				list = append(list, Underuse{kind, string(h.Node)})
 			}

@@ -85,7 +85,7 @@ func (v *View) spans(plan [][]slots.Node) (list []Span) {
 	var to member.Node
 	for slot, where := range plan {
 		if to.Address != string(where[0]) {
-			to = v.memberAt(string(where[0])).Node
+			to = v.MemberAt(string(where[0])).Node
 		}
 		list = AppendSpan(list, Span{uint16(slot), uint16(slot), to, 0})
 	}

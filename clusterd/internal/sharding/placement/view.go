@@ -37,7 +37,7 @@ func (m Member) Hosts(kind string) bool {
 
 // Find returns the member with this very incarnation, or nil.
 func (v *View) Find(n member.Node) *Member {
-	if m := v.memberAt(n.Address); m != nil && m.Node == n {
+	if m := v.MemberAt(n.Address); m != nil && m.Node == n {
 		return m
 	}
 	return nil
@@ -94,9 +94,9 @@ func (v *View) Hosts(kind string) []slots.Member {
 	return list
 }
 
-// memberAt returns the member at an address, or nil. It uses a binary search, because planning calls it for
+// MemberAt returns the member at an address, or nil. It uses a binary search, because planning calls it for
 // each member and kind.
-func (v *View) memberAt(address string) *Member {
+func (v *View) MemberAt(address string) *Member {
 	i, found := sort.Find(len(v.Members), func(i int) int { return member.CompareAddress(address, v.Members[i].Address) })
 	if !found {
 		return nil

@@ -21,7 +21,6 @@ type attachments interface {
 	SaveWatches() []byte
 	RestoreWatches(data []byte) error
 	ResumeWatches()
-	EndsWatchOfOther(msg any) bool
 }
 
 // Package actor finds this method by type assertion.

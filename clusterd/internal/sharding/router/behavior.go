@@ -108,7 +108,7 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 	}
 	b.entity.resumeSubscriptions()
 	if s, ok := b.user.(actor.Starter[M]); ok {
-		if err := s.Started(c); err != nil {
+		if err := b.entity.recordAdapters(func() error { return s.Started(c) }); err != nil {
 			return err
 		}
 	}

@@ -184,11 +184,7 @@ func (e *entity) InvokeUserMessage(msg any) {
 	case e.mustPause():
 		e.pause(msg)
 	case e.awaitsOnlyCallbacks(msg):
-		if isCallback(msg) {
-			e.handle(msg)
-		} else {
-			e.unhandled = append(e.unhandled, msg)
-		}
+		e.handleIfAwaited(msg)
 	case msg == replaySignal{}:
 		e.replayOne()
 	case len(e.unhandled) > 0:
@@ -205,11 +201,11 @@ func (e *entity) handle(msg any) {
 		e.handleArrived(marker)
 		return
 	}
-	if e.holdTerminated(msg) {
-		return
-	}
 	if e.queue.finish != nil {
 		defer e.finishMessage(msg)
+		if e.wouldOvertake(msg) {
+			return
+		}
 	}
 	handle, measured := e.judge(msg)
 	if !handle {

@@ -1,6 +1,7 @@
 package router
 
 import (
+	"slices"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -11,7 +12,8 @@ import (
 // Before an entity stops for a move, it finishes the work that cannot move. First it handles its mailbox up to the
 // last message that cannot travel, which it has usually sent to itself. Then it waits for the callbacks of Go and
 // AskThen, while an ask or its stash depends on one. Meanwhile it handles tells, since a reply must stay behind
-// those of its sender. A further ask could prolong the wait, so from the first one on it runs only callbacks.
+// those of its sender. A further ask could prolong the wait, so from the first one on it sets messages aside and runs
+// only callbacks. If a reply arrives behind a tell that it has set aside, it has to handle the messages up to that.
 
 // finishTimeout bounds the wait for callbacks, which may depend on the move.
 const finishTimeout = time.Second
@@ -19,6 +21,7 @@ const finishTimeout = time.Second
 // finish is the progress of that work. It is owned by the entity's goroutine.
 type finish struct {
 	local    int         // the messages that cannot travel and are still to be handled
+	due      int         // how many of the messages that were set aside are to be handled
 	deadline *time.Timer // nil until the wait for callbacks begins
 }
 
@@ -79,6 +82,39 @@ func (e *entity) awaitsOnlyCallbacks(msg any) bool {
 	return f != nil && f.local == 0 && (len(e.unhandled) > 0 || pa.UnwrapEnvelopeSender(msg) != nil)
 }
 
+// handleIfAwaited takes a message for which awaitsOnlyCallbacks is true.
+func (e *entity) handleIfAwaited(msg any) {
+	f, ahead := e.queue.finish, 0
+	if isReply(msg) {
+		for ahead = len(e.unhandled); ahead > f.due && !isTell(e.unhandled[ahead-1]); {
+			ahead--
+		}
+	}
+	switch {
+	case msg == replaySignal{}:
+		if f.due > 0 {
+			f.due--
+			e.replayOne()
+		}
+	case ahead > 0:
+		e.unhandled = slices.Insert(e.unhandled, ahead, msg)
+		for ; f.due <= ahead; f.due++ {
+			e.PostUserMessage(replaySignal{})
+		}
+	case isCallback(msg):
+		e.handle(msg)
+	default:
+		e.unhandled = append(e.unhandled, msg)
+	}
+}
+
+// wouldOvertake reports whether msg is a reply to a detached entity, whose tells go to its successor.
+func (e *entity) wouldOvertake(msg any) bool {
+	e.queue.lock()
+	defer e.queue.unlock()
+	return isReply(msg) && e.isDetached()
+}
+
 // deliversWhileStopping reports whether the entity still gets its messages. Callers hold the lock.
 func (q *queue) deliversWhileStopping() bool { return q.entity != nil && q.entity.has(awaitsCallbacks) }
 
@@ -86,6 +122,18 @@ func (q *queue) deliversWhileStopping() bool { return q.entity != nil && q.entit
 func isCallback(msg any) bool {
 	c, ok := msg.(mailbox.Carrier)
 	return ok && c.Carried() == nil
+}
+
+// reply is the message that brings the result of AskThen.
+type reply interface{ CarriesReply() }
+
+func isReply(msg any) bool {
+	_, ok := msg.(reply)
+	return ok
+}
+
+func isTell(msg any) bool {
+	return pa.UnwrapEnvelopeSender(msg) == nil && isUserMessage(pa.UnwrapEnvelopeMessage(msg))
 }
 
 // finishMessage is called after each message that a finishing entity has handled.

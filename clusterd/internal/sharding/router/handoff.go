@@ -89,7 +89,7 @@ func (t *Tokens) handleRun(a placement.Run) {
 			continue
 		}
 		s := t.slot(k)
-		s.state, s.mayBeClosed, s.movedState = here, true, movedState[number]
+		s.state, s.mayBeClosed, s.movedState, s.openOn = here, true, movedState[number], nil
 		if s.movedState != nil {
 			withState = append(withState, s)
 		}
@@ -104,7 +104,8 @@ func (t *Tokens) handleRun(a placement.Run) {
 func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 	var c shardpb.Cargo
 	if err := proto.Unmarshal(movedState.Data, &c); err != nil {
-		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err)
+		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err,
+			"remedy", "this is a bug in Pando; please report it")
 		c.Reset()
 	}
 	for _, e := range c.GetEntities() {
@@ -234,7 +235,8 @@ func (t *Tokens) tryFinishClosing(s *slot) (bool, []placement.SlotState) {
 	data, err := proto.Marshal(&shardpb.Cargo{Entities: s.savedStates})
 	s.savedStates = nil
 	if err != nil {
-		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err)
+		t.log.Error("entity states lost while moving a slot", "kind", s.kind, "slot", s.slot, "error", err,
+			"remedy", "this is a bug in Pando; please report it")
 		return true, nil
 	}
 	return true, []placement.SlotState{{Slot: s.slot, Data: data}}

@@ -28,7 +28,8 @@ type queue struct {
 	inbound    []bufferedMessage // those that need no open route, such as all from other nodes; oldest first
 	local      []bufferedMessage // from local senders; they may have to wait for their route to open
 	parked     *parkedMessages   // nil unless the queue has to wait for a slow stop
-	terminated []any             // see [entity.holdTerminated]
+	held       []heldMessage     // see [entity.PostBehindTells]
+	adapters   []startedAdapter  // see [entity.AddAdapter]
 	retry      *startRetry       // nil if the last start succeeded
 	alwaysRuns *alwaysRunning    // nil if the entity runs on demand
 	gate       shedding.Gate     // owned by the entity's goroutine
@@ -39,6 +40,7 @@ type queue struct {
 	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
 	work       atomic.Int32      // running calls of actor.Go by the entity and its descendants
 	state      entityState
+	inStarted  bool // the behavior's Started is running
 	draining   bool // a goroutine is in [Router.drain]
 	gaveUp     bool // the entity could not start: it waits for a message, or for retryRemembered
 	dropped    bool // the stopping entity's unhandled messages are to be refused

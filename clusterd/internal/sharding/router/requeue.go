@@ -15,7 +15,7 @@ import (
 func (e *entity) takeBacklog() []bufferedMessage {
 	e.queue.lock()
 	e.flags |= ended
-	e.queue.terminated = nil
+	e.queue.held = nil
 	template, skip := e.tokens.rebuffer(e.queue), e.cell == nil || e.isDetached()
 	e.queue.unlock()
 	if skip {

@@ -45,6 +45,7 @@ type slot struct {
 	movedState   *placement.SlotState // states that arrived with the slot; no entity starts until they are unpacked
 	home         Home                 // runs a local durable shard; nil for tokens
 	release      *release             // nil unless it is to move once its entities have stopped
+	openOn       map[string]bool      // by a member's address; see [Tokens.confirmOpen]
 	movingAt     time.Time            // when it was last found in a move; zero once it buffers nothing
 	mayBeClosed  bool                 // its route, which leads here, may be closed
 }

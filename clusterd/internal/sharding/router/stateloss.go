@@ -45,10 +45,12 @@ func (e *entity) noteSnapshotError(err error) {
 	}
 }
 
-// TakeSnapshotError returns the first error that has cost a moving entity its state since the last call,
-// or nil. Any goroutine may call it.
-func (t *Tokens) TakeSnapshotError() error {
-	if err := t.snapshotErr.Swap(nil); err != nil {
+// ClearSnapshotError forgets the error of [Tokens.SnapshotError]. Any goroutine may call it.
+func (t *Tokens) ClearSnapshotError() { t.snapshotErr.Store(nil) }
+
+// SnapshotError returns the first error that has cost a moving entity its state, or nil. Any goroutine may call it.
+func (t *Tokens) SnapshotError() error {
+	if err := t.snapshotErr.Load(); err != nil {
 		return *err
 	}
 	return nil
@@ -109,7 +111,8 @@ func (t *Tokens) LogDiscarded(kinds ...string) {
 	for _, name := range kinds {
 		k := t.kinds[name]
 		if n := k.discarded.Swap(0); n > 0 {
-			t.log.Warn("entity states discarded", "kind", name, "count", n, "reason", *k.discardReason.Load(), "view", t.View().Number)
+			t.log.Warn("entity states discarded", "kind", name, "count", n, "reason", *k.discardReason.Load(), "view", t.View().Number,
+				"remedy", "make the state movable, or start another host first; a kind that has nothing to lose can embed sharding.Movable[struct{}]")
 		}
 	}
 }

@@ -48,7 +48,7 @@ type Tokens struct {
 	watchdog     watchdog
 	failedStarts failedStarts
 	children     childrenInLeave
-	snapshotErr  atomic.Pointer[error] // see [Tokens.TakeSnapshotError]
+	snapshotErr  atomic.Pointer[error] // see [Tokens.SnapshotError]
 
 	// Owned by the node's goroutine.
 	releases        []*release

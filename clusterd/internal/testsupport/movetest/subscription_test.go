@@ -196,9 +196,8 @@ func TestSubscriptionEndsWithItsEntity(t *testing.T) {
 		subscribe func(*actor.Context[note]) error
 		op        string
 	}{
-		"it unsubscribes":        {subscribeSelf(quotes), "unsubscribe"},
-		"it stops":               {subscribeSelf(quotes), "stop"},
-		"an adapter cannot move": {subscribeAdapter, "load"},
+		"it unsubscribes": {subscribeSelf(quotes), "unsubscribe"},
+		"it stops":        {subscribeSelf(quotes), "stop"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kind := actor.NewKind("reader", func(string) actor.Behavior[note] { return &quoteReader{inHandler: c.subscribe} })
