@@ -197,6 +197,8 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.handleDrainCheck()
 	case *queueCheck:
 		m.run()
+	case stopperCheck:
+		m.run(c)
 	case *progressProbe:
 		c.answerProbe(m)
 	case *stopWaiter:

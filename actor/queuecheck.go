@@ -165,7 +165,7 @@ func (q *queueCheck) reachEnd() {
 func (q *queueCheck) checkDeferred() {
 	c := q.core
 	q.asks = slices.DeleteFunc(q.asks, func(w *askWork) bool {
-		return c.x == nil || c.x.pending.byAsk[w.id] != w || w.replier == nil || w.replier.done.Load()
+		return c.x == nil || c.x.pending.byAsk[w.id] != w || !w.owesReply()
 	})
 	isEarlier := func(d delivery) bool { return d.seq <= q.lastStashed }
 	if len(q.asks) == 0 && (c.stash == nil || !slices.ContainsFunc(slices.Concat(c.stash.stashed, c.stash.replay), isEarlier)) {

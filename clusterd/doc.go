@@ -63,8 +63,8 @@
 //
 // [Node.Run] waits for SIGINT or SIGTERM and then leaves gracefully. The node runs the
 // [BeforeLeave] hooks, hands off its entities, runs the [HandedOver] hooks, lets its actors finish
-// their queued work, waits for the leader to remove it, and runs the [AfterLeave] hooks. If time runs out
-// first, Run returns an error. [Node.Shutdown] does the same on all nodes, without the
+// their queued work, stops those that have a Stopped method, waits for the leader to remove it, and runs the
+// [AfterLeave] hooks. If time runs out first, Run returns an error. [Node.Shutdown] does the same on all nodes, without the
 // hand-off. For each step and its timeout, see
 // https://github.com/pando-go/pando/blob/main/clusterd/leaving.md.
 //

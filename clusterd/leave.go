@@ -31,19 +31,22 @@ import (
 //     remaining time.
 //   - After the hand-off, the node runs the [HandedOver] hooks. Its actors then get three quarters of the
 //     remaining time to handle their queued and stashed messages, and to answer the asks that wait for
-//     actor.Go or actor.AskThen. The rest is for the messages that are queued for other members.
+//     actor.Go or actor.AskThen.
+//   - The spawned actors that have a Stopped method then stop like in actor.Stop, in half of the remaining time.
+//     So do their ancestors, with all descendants. The rest is for the messages that are queued for other members.
 //   - Entities that no other node takes over, as on the last member or in a shutdown, finish their queued
 //     work in the same way before they stop, in half of the remaining time.
 //
 // Timers, an actor's later messages to itself, and messages that keep arriving do not prolong the leave. The
-// actors keep running until the [AfterLeave] hooks have returned, so their Stopped methods cannot reach other nodes.
+// other actors keep running until the [AfterLeave] hooks have returned. On the last member and in a shutdown, entities
+// and stores stop before the spawned actors, so their Stopped methods cannot use those.
 //
 // The hand-off itself is never cut short. Leave waits for the handlers of this node's actors and entities,
 // so a handler must call it in a new goroutine. Otherwise the entity is not handed off, and the node stops
 // only after a timeout.
 func (n *Node) Leave(ctx context.Context) error {
 	n.leaveOnce.Do(func() {
-		n.leaveByCommand, n.leaveFailure = core.IsCommand(ctx), core.FailureOf(ctx)
+		n.leaveFailure = core.FailureOf(ctx)
 		close(n.leaveCalled) // first, so that Healthy fails in every leave phase
 	})
 	if deadline, ok := ctx.Deadline(); ok {
@@ -56,6 +59,9 @@ func (n *Node) Leave(ctx context.Context) error {
 	}
 	if isClosed(n.done) { // select picks at random if both are ready
 		return nil
+	}
+	if core.IsCommand(ctx) && n.budget.Exiting().Err() == nil { // the program does not see this call's result
+		n.budget.ReportLoss(fmt.Errorf("clusterd: leave: the hand-off or queued work is unfinished: %w", context.Cause(ctx)))
 	}
 	n.stop()
 	<-n.done
@@ -81,21 +87,6 @@ func (n *Node) undrainedSuffix() string {
 		return ""
 	}
 	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
-}
-
-// handOffError returns what a leave has lost. After an operator's command or a shutdown, the node only warns,
-// because a process manager would restart a node that fails.
-func (n *Node) handOffError() error {
-	if !isClosed(n.leaveCalled) || n.leaveByCommand {
-		return nil
-	}
-	errs := []error{n.unfinishedErr, n.unsentErr, n.budget.Loss()}
-	for _, a := range n.attached {
-		if s, ok := a.service.(core.EntityHost); ok {
-			errs = append(errs, s.HandOffError())
-		}
-	}
-	return errors.Join(errs...)
 }
 
 // Close calls [Node.Leave] with a timeout of Config.LeaveTimeout.
@@ -132,7 +123,7 @@ func (n *Node) Down(ctx context.Context, address string) error {
 // Shutdown stops the whole cluster. Once the members have agreed to shut down, no node is admitted
 // and no entity is handed off or failed over. The nodes let their actors finish their queued work.
 // Each then stops its entities, runs its leave hooks and stops. Shutdown returns once this node has accepted the request; use [Node.Done] to wait
-// until the node has stopped.
+// until the node has stopped. [Node.Err] then reports whether this node has lost queued work.
 //
 // The request cannot be canceled. Without a quorum, this node keeps the request and stops the
 // cluster when a quorum returns, including through [Node.Recover], even if ctx is done. The request
@@ -212,6 +203,7 @@ func (n *Node) beginLeave() {
 
 // handlePhaseDone takes the next step of leaving. Called by the loop.
 func (n *Node) handlePhaseDone(p Phase) {
+	n.announceLoss()
 	switch p {
 	case BeforeLeave:
 		n.leaveCluster()

@@ -38,7 +38,20 @@ func (n *Node) awaitClients(ctx context.Context, handedOver time.Time) {
 
 // awaitActors lets the actors of this node finish their queued work, in a share of the remaining time.
 func (n *Node) awaitActors(ctx context.Context, share leavetime.Share) {
-	if err := queuedwork.Await(ctx, n.sys, share); err != nil && ctx.Err() == nil && n.unfinishedErr == nil {
+	n.noteUnfinished(ctx, queuedwork.Await(ctx, n.sys, share))
+}
+
+// stopSpawnedActors runs the Stopped methods of spawned actors, and lets the other actors handle what those send.
+func (n *Node) stopSpawnedActors(ctx context.Context) {
+	found, err := queuedwork.StopStoppers(ctx, n.sys, leavetime.Half)
+	if n.noteUnfinished(ctx, err); found && n.unfinishedErr == nil {
+		n.awaitActors(ctx, leavetime.Half)
+	}
+}
+
+// noteUnfinished makes the leave fail if err is not nil, unless the leave was interrupted.
+func (n *Node) noteUnfinished(ctx context.Context, err error) {
+	if err != nil && ctx.Err() == nil && n.unfinishedErr == nil {
 		n.log.Warn("leaving with unfinished work", "error", err, "remedy", "raise LeaveTimeout")
 		n.unfinishedErr = fmt.Errorf("clusterd: leave: %w", err)
 	}

@@ -26,7 +26,8 @@ const (
 	// cluster is shutting down. A node that was never a member skips this phase.
 	HandedOver
 	// AfterLeave runs when the node is no longer a member, because it left or because it was
-	// removed and does not rejoin. Its own actors are still running.
+	// removed and does not rejoin. Its spawned actors are still running, except that a leave
+	// has stopped those with a Stopped method; see [Node.Leave].
 	AfterLeave
 
 	phaseCount
@@ -111,6 +112,7 @@ func (n *Node) enterPhase(p Phase) {
 		n.runTasks(ctx, p, tasks)
 		if p == HandedOver {
 			n.awaitActors(ctx, leavetime.ThreeQuarters)
+			n.stopSpawnedActors(ctx)
 			n.failDeferredAsks()
 			n.awaitClients(ctx, began)
 			n.flushSendQueues(ctx)
@@ -164,7 +166,8 @@ func (n *Node) runTasks(ctx context.Context, p Phase, tasks []*leaveTask) {
 			ended[o.task] = true
 		case <-ctx.Done():
 			open := slices.DeleteFunc(slices.Clone(tasks), func(t *leaveTask) bool { return ended[t] })
-			n.log.Warn("leave hooks timed out", "phase", p.String(), "tasks", taskNames(open))
+			n.log.Warn("leave hooks timed out", "phase", p.String(), "tasks", taskNames(open),
+				"remedy", "make them return sooner, for example by closing open HTTP streams, or raise LeaveTimeout")
 			return
 		}
 	}

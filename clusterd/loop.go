@@ -120,6 +120,10 @@ func (n *Node) handlePacket(p packet) {
 		n.finished.add(p.from, p.payload)
 		return
 	}
+	if p.service == lossService {
+		n.budget.NoteLossOf(p.from.Address, p.from.UID)
+		return
+	}
 	if p.service != memberService {
 		if a := n.attachment(p.service); a != nil {
 			a.service.Receive(p.from, p.payload)
@@ -189,7 +193,8 @@ func (n *Node) reportHandshakes() {
 func (n *Node) tick(now time.Time) {
 	if t := n.clock.now(); !n.wake.IsZero() && !t.Before(n.wake) {
 		if late := t.Sub(n.wake); late > n.cfg.Timing.LeaseFor/2 {
-			n.log.Warn("heartbeats are late because this node stalled", "by", late.Round(time.Millisecond))
+			n.log.Warn("heartbeats are late because this node stalled", "by", late.Round(time.Millisecond),
+				"remedy", "give the process more CPU, look for a service that blocks, or use a slower Timing")
 		}
 		n.core.Tick(t)
 	}
@@ -227,7 +232,8 @@ func (n *Node) logDroppedPackets(now time.Time) {
 	if dropped == n.dropsLogged || now.Sub(n.dropsLoggedAt) < throttle.Window {
 		return
 	}
-	n.log.Warn("control packets dropped because this node is overloaded", "packets", dropped-n.dropsLogged)
+	n.log.Warn("control packets dropped because this node is overloaded", "packets", dropped-n.dropsLogged,
+		"remedy", "give the process more CPU, look for a service that blocks, or use a slower Timing")
 	n.dropsLogged, n.dropsLoggedAt = dropped, now
 }
 
@@ -303,7 +309,8 @@ func (n *Node) send(p *core.Packet) {
 	}
 	payload, err := wire.Append(n.encodeBuf[:0], p)
 	if err != nil {
-		n.log.Error("cannot encode control packet", "to", p.To, "error", err)
+		n.log.Error("cannot encode control packet", "to", p.To, "error", err,
+			"remedy", "make sure that Meta, Zone and Version are valid UTF-8")
 		return
 	}
 	n.ServiceHandle().Post(p.To, memberService, payload)
@@ -392,7 +399,8 @@ func (n *Node) handleMemberChanged(now time.Time, e engine.MemberChanged) {
 		n.incarnation.Load().remote.Removed(remote.Node(m.Node))
 	}
 	if m.Status == member.Removed && !leftGracefully(e) {
-		n.log.Warn("member removed without leaving", "member", m.Address, "uid", fmt.Sprintf("%x", m.UID), "status", m.Status.String(), "cause", e.Cause)
+		n.log.Warn("member removed without leaving", "member", m.Address, "uid", fmt.Sprintf("%x", m.UID), "status", m.Status.String(), "cause", e.Cause,
+			"remedy", "run pandoctl why with its address for the reason")
 	} else {
 		n.log.Info("member changed", "member", m.Address, "status", m.Status.String())
 	}
@@ -481,7 +489,8 @@ func (n *Node) markDrained(service string) {
 func (n *Node) handleSelfRemoved(e engine.SelfRemoved) {
 	switch {
 	case n.leaving && e.Cause != member.CauseLeft.String() && !n.phases.reached(HandedOver):
-		n.log.Warn("removed from the cluster before the hand-off finished", "cause", e.Cause)
+		n.log.Warn("removed from the cluster before the hand-off finished", "cause", e.Cause,
+			"remedy", "check the network, or raise LeaveTimeout; keep this node's directory until no replica is missing")
 		n.fail(ErrRemoved)
 	case n.leaving, e.Cause == member.CauseLeft.String(): // the latter in a cluster shutdown
 		n.leaving, n.leftGracefully = true, true
@@ -511,6 +520,7 @@ func (n *Node) runRemainingPhases() {
 		if p == AfterLeave {
 			if n.leaving && n.err == nil && !flushed && !n.entitiesStuck {
 				n.awaitActors(ctx, leavetime.Half) // for what the entities have told them when they stopped
+				n.stopSpawnedActors(ctx)
 			}
 			n.budget.Exit(ErrStopped)
 		}
@@ -559,7 +569,8 @@ func (n *Node) closeInbox() {
 // fails half-way calls it too.
 func (n *Node) release(ctx context.Context) {
 	if err := n.sys.Close(ctx); err != nil {
-		n.log.Warn("actors did not stop in time", "error", err)
+		n.log.Warn("actors did not stop in time", "error", err,
+			"remedy", "give the blocking calls of handlers a timeout, or run them with actor.Go")
 	}
 	shardpool.Stop(ctx, n.sys)
 	n.stopDiscovery(ctx)

@@ -159,14 +159,13 @@ type stopState struct {
 	err         error         // nil after a requested stop; set by the loop, read once done is closed
 	handOffErr  error         // see handOffError; read once done is closed
 
-	budget         *leavetime.Budget
-	leaveByCommand bool  // an operator began the leave; read once leaveCalled is closed
-	leaveFailure   error // the fault that began the leave, or nil; read once leaveCalled is closed
-	entitiesStuck  bool  // stopEntitiesIfLast timed out; read once the phases have ended
-	finished       finishedRounds
-	unfinishedErr  error // see awaitActors; owned by the current phase
-	unsentErr      error // see flushSendQueues; owned by the current phase
-	ranAllPhases   bool  // no halt has skipped or canceled a hook; read once done is closed
+	budget        *leavetime.Budget
+	leaveFailure  error // the fault that began the leave, or nil; read once leaveCalled is closed
+	entitiesStuck bool  // stopEntitiesIfLast timed out; read once the phases have ended
+	finished      finishedRounds
+	unfinishedErr error // see awaitActors; owned by the current phase
+	unsentErr     error // see flushSendQueues; owned by the current phase
+	ranAllPhases  bool  // no halt has skipped or canceled a hook; read once done is closed
 }
 
 // incarnation is a node's membership under one UID, from joining to removal.
@@ -364,6 +363,7 @@ func (n *Node) registerHandlers(r *remote.Remote) {
 	n.registerHandler(r, memberService)
 	n.registerHandler(r, strandedService)
 	n.registerHandler(r, finishedService)
+	n.registerHandler(r, lossService)
 	for _, a := range n.attached {
 		n.registerHandler(r, a.name)
 	}
@@ -542,9 +542,9 @@ func (n *Node) Done() <-chan struct{} { return n.done }
 // Err returns [ErrRemoved] if the node stopped because it was removed. After a leave, it
 // returns an error if time ran out before the actors had finished their queued work or their messages had
 // arrived, or if the Snapshot of an entity failed, so that a state was lost which another node would have taken
-// over. After "pandoctl leave" or a cluster shutdown the node only logs such a loss, because a process manager would
-// restart it. If the node has left because its disk kept failing, as described in package admin, the error wraps that
-// of the disk. Otherwise Err returns nil, as it does while Done is not yet closed.
+// over. That includes "pandoctl leave" and a cluster shutdown, which also fail if they time out before the node has
+// finished its work. If the node has left because its disk kept failing, as described in package admin, the error wraps
+// that of the disk. Otherwise Err returns nil, as it does while Done is not yet closed.
 func (n *Node) Err() error {
 	if !isClosed(n.done) {
 		return nil

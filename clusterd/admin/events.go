@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/leavetime"
 )
 
 // keepAliveEvery is the interval between keepalive comments on an event stream.
@@ -25,6 +26,7 @@ type Event struct {
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Member  *Member  `json:"member,omitempty"`
 	Cause   string   `json:"cause,omitempty"` // cause of a removal, as in engine.SelfRemoved; "" if none or unknown
+	Lost    bool     `json:"lost,omitempty"`  // the member has reported that its leave has lost queued work, messages or a state
 }
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
@@ -77,7 +79,14 @@ func cannotOutlastWriteTimeout(w http.ResponseWriter, r *http.Request) bool {
 }
 
 func (h *Handler) eventText(e clusterd.Event) string {
-	ev := eventOf(h.node.Self().Address, e)
+	self := h.node.Self()
+	ev := eventOf(self.Address, e)
+	switch budget := leavetime.Of(h.node.System()); e := e.(type) {
+	case clusterd.MemberChanged:
+		ev.Lost = budget.HasLossOf(e.Member.Address, e.Member.UID)
+	case engine.SelfRemoved:
+		ev.Lost = budget.HasLossOf(self.Address, self.UID)
+	}
 	data, err := json.Marshal(ev)
 	if err != nil {
 		return fmt.Sprintf(": cannot encode %s\n\n", ev.Type)

@@ -113,7 +113,7 @@ func operateCommands() []command {
 	return []command{{
 		name: "leave", args: "ADDRESS", minArgs: 1, maxArgs: 1,
 		about:   "make a member hand off its entities and leave, and wait for it",
-		details: "The member stops afterwards. Exits with 1 if it was removed before it finished its hand-off. Ctrl-C stops the wait, but the member continues to leave.",
+		details: "The member stops afterwards. Exits with 1 if it was removed before it finished its hand-off, or has lost queued work, messages or a state. Ctrl-C stops the wait, but the member continues to leave.",
 		run:     leave,
 	}, {
 		name: "drain", args: "ADDRESS", minArgs: 1, maxArgs: 1,
@@ -155,7 +155,7 @@ func operateCommands() []command {
 	}, {
 		name:    "shutdown",
 		about:   "stop the whole cluster",
-		details: "All nodes stop without moving entities or replicas. Their directories are kept.",
+		details: "All nodes stop without moving entities or replicas. Their directories are kept. The command returns once the cluster has agreed to stop. A node that then loses queued work exits with an error.",
 		run:     post("/shutdown"),
 	}, {
 		name: "loglevel", args: "LEVEL [ADDRESS]", minArgs: 1, maxArgs: 2,

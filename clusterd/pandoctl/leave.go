@@ -75,6 +75,8 @@ func awaitRemoval(events eventReader, before admin.Cluster, address string, stop
 		}
 		switch {
 		case err != nil:
+		case e.Lost && (about || self && e.Type == "SelfRemoved"):
+			return fmt.Errorf("%s is stopping, but its leave has lost queued work, messages or a state; its log has the details", address)
 		case about && e.Member.Status == "exiting":
 			drained = true
 		case about && e.Member.Status == "removed", self && e.Type == "SelfRemoved":

@@ -111,7 +111,8 @@ func (b *producer) Started(c *actor.Context[any]) error {
 		b.state = &s
 	}
 	if b.state.Dropped > 0 {
-		c.Log().Warn("dropped an incomplete record at the end of the queue", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last())
+		c.Log().Warn("dropped an incomplete record at the end of the queue", "producer", b.id, "bytes", b.state.Dropped, "after", b.state.last(),
+			"remedy", "this is normal after a crash; otherwise the file is damaged, so restart the consumer")
 	}
 	b.self = c.Self().String()
 	b.initCore(c, b.state)
@@ -158,7 +159,8 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 	case *reliablepb.Ack:
 		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrQueueBehind) && !b.loggedBehind {
 			b.loggedBehind = true
-			c.Log().Error("queue is behind its consumer", "producer", b.id, "err", err)
+			c.Log().Error("queue is behind its consumer", "producer", b.id, "err", err,
+				"remedy", "it was replaced with an older copy; restart the consumer, but not the producer")
 		} else if err != nil {
 			c.Log().Debug("ack ignored", "reason", err)
 		}
@@ -188,7 +190,8 @@ func (b *producer) handleOffer(c *actor.Context[any], m *offer) (err error) {
 		}
 	}()
 	if err := b.cfg.Queue.Append(b.core.Next(), m.payload); err != nil {
-		c.Log().Error("the queue cannot store a message", "err", err)
+		c.Log().Error("the queue cannot store a message", "err", err,
+			"remedy", "repair the queue's storage, and send the message again")
 		return fmt.Errorf("store: %w", err)
 	}
 	stored = true
@@ -196,6 +199,12 @@ func (b *producer) handleOffer(c *actor.Context[any], m *offer) (err error) {
 	b.core.Offer(time.Now(), m.payload)
 	return nil
 }
+
+// Package actor finds this method by type assertion.
+var _ interface{ StopsLast() } = (*producer)(nil)
+
+// StopsLast keeps the producer running in a leave, for what other actors send from Stopped.
+func (*producer) StopsLast() {}
 
 // Stopped ends the calls that wait.
 func (b *producer) Stopped(_ *actor.Context[any], cause error) {
@@ -276,7 +285,8 @@ func (b *producer) Terminated(c *actor.Context[any], who actor.Gone) error {
 		return nil
 	}
 	if _, ok := b.remove(who.Ref); ok {
-		c.Log().Warn("worker terminated; reassigning its messages", "worker", who.Ref)
+		c.Log().Warn("worker terminated; reassigning its messages", "worker", who.Ref,
+			"remedy", "add the worker again once it is running")
 	}
 	b.handleReady(c)
 	return nil
@@ -311,7 +321,8 @@ func (b *producer) send(c *actor.Context[any], to actor.Ref[any], l *reliablepb.
 func (b *producer) releaseConfirmed(c *actor.Context[any], n int) {
 	if done := b.core.ConfirmedUpTo(); done > b.storedConfirmed {
 		if err := b.cfg.Queue.Confirm(done); err != nil {
-			c.Log().Error("the queue cannot store a confirmation", "seq", done, "err", err)
+			c.Log().Error("the queue cannot store a confirmation", "seq", done, "err", err,
+				"remedy", "repair the queue's storage; confirmed messages may be delivered again after a restart")
 		} else {
 			b.storedConfirmed = done
 		}

@@ -39,8 +39,8 @@ type EntityHost interface {
 	// StopEntities is called on its own goroutine, after FinishWork, if no other member stays. It reports
 	// whether all entities have stopped before ctx ended.
 	StopEntities(ctx context.Context) bool
-	// HandOffError is called after Stop. It returns an error if a state could not be saved for another
-	// host, or queued work was dropped, since FinishWork was called.
+	// HandOffError is called on the node's goroutine. It returns an error if a state could not be saved for
+	// another host, or queued work was dropped, since FinishWork was called.
 	HandOffError() error
 }
 

@@ -36,6 +36,8 @@ type Budget struct {
 	exiting context.Context
 	exit    context.CancelCauseFunc
 
+	lossy sync.Map // the set of incarnations from NoteLossOf
+
 	mu        sync.Mutex
 	deadline  time.Time // the earliest that a caller of Leave has given; zero = none
 	overdueAt time.Time // when the other members stop waiting for this one; zero = they do not wait
@@ -85,7 +87,7 @@ func (b *Budget) Exit(cause error) { b.exit(cause) }
 // Exiting returns a context that ends with the cause given to [Budget.Exit].
 func (b *Budget) Exiting() context.Context { return b.exiting }
 
-// ReportLoss records that a service has run out of time, which makes the leave fail.
+// ReportLoss records that the node or a service has run out of time, which makes the leave fail.
 func (b *Budget) ReportLoss(err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -97,6 +99,22 @@ func (b *Budget) Loss() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.loss
+}
+
+type incarnation struct {
+	address string
+	uid     uint64
+}
+
+// NoteLossOf records that the leave of a member has lost something. That may be this node.
+func (b *Budget) NoteLossOf(address string, uid uint64) {
+	b.lossy.Store(incarnation{address, uid}, nil)
+}
+
+// HasLossOf reports whether a member was passed to [Budget.NoteLossOf].
+func (b *Budget) HasLossOf(address string, uid uint64) bool {
+	_, ok := b.lossy.Load(incarnation{address, uid})
+	return ok
 }
 
 // Allow returns how long a wait that begins at start may take: its own limit or its share of the remaining

@@ -150,6 +150,12 @@ var _ actor.Stopper[any] = (*listener)(nil)
 // Stopped ends the reader's loop when the actor system closes.
 func (l *listener) Stopped(*actor.Context[any], error) { l.end(l.stopped) }
 
+// Package actor finds this method by type assertion.
+var _ interface{ StopsLast() } = (*listener)(nil)
+
+// StopsLast keeps the reader's loop running for as long as its node is a member.
+func (*listener) StopsLast() {}
+
 // next waits for a message. It returns false once the subscription has ended and the buffer is empty.
 func (l *listener) next() (any, bool) {
 	for {

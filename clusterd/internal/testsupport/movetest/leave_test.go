@@ -226,13 +226,11 @@ func TestEntitiesWithoutASuccessorFinishTheirQueues(t *testing.T) {
 				l := newLedger()
 				results := things("results", func(_ *thing, _ *actor.Context[note], m note) { l.receive(m) })
 				var sink string
-				var logged strings.Builder
-				log := slog.New(slog.NewTextHandler(&logged, nil))
 				workers := actor.NewKind("worker", func(string) actor.Behavior[note] {
 					return &delegator{each: each, to: func(sys *actor.System) actor.Ref[note] { return results.Ref(sys, sink) }}
 				})
 				clustertest.Run(t, tt.nodes, func(i int) clusterd.Config {
-					cfg := clusterd.Config{Logger: log, Services: []clusterd.Service{sharding.Host(results)}}
+					cfg := clusterd.Config{Logger: slog.New(slog.DiscardHandler), Services: []clusterd.Service{sharding.Host(results)}}
 					if !tt.role || i == tt.nodes {
 						cfg.Services = append(cfg.Services, sharding.Host(workers))
 					}
@@ -242,11 +240,7 @@ func TestEntitiesWithoutASuccessorFinishTheirQueues(t *testing.T) {
 					sink = idsOn(k, results, 1, 1)[0]
 					l.queueJobs(sharding.Ref(k.Node(1), workers, idsOn(k, workers, tt.nodes, 1)[0]), 100, 0)
 					err := tt.stop(k, tt.nodes)
-					if each == time.Second && name == "shutdown" { // an error would make a process manager restart the node
-						if err != nil || !strings.Contains(logged.String(), "leaving with unfinished work") {
-							k.T.Errorf("got %v, want only a warning", err)
-						}
-					} else if each == time.Second {
+					if each == time.Second {
 						expectLeaveError(k, err, "queued work")
 					} else if l.check(k.T); err != nil {
 						k.T.Error(err)
