@@ -20,6 +20,7 @@ var _ interface {
 	AwaitsResults() bool
 	CheckOwn(msg any) error
 	TakeStash() []any
+	HasLiveParts() bool
 } = (*core)(nil)
 
 // AwaitsResults reports whether an unanswered ask or the stash may depend on a callback of Go or AskThen. It is
@@ -28,12 +29,7 @@ func (c *core) AwaitsResults() bool {
 	if c.x == nil {
 		return false
 	}
-	for _, w := range c.x.pending.byAsk { // order: any is enough
-		if w.owesReply() {
-			return true
-		}
-	}
-	return c.stash.hasMessages() && c.x.pending.callbacks > 0
+	return c.x.pending.owedReplies() > 0 || c.stash.hasMessages() && c.x.pending.callbacks > 0
 }
 
 // HasAttachments reports whether the actor has set a timer, or has watches or children. Its mailbox calls
@@ -41,6 +37,12 @@ func (c *core) AwaitsResults() bool {
 func (c *core) HasAttachments() bool {
 	x := c.x
 	return x != nil && (x.timers != nil || len(x.watched) > 0 || !x.children.Empty())
+}
+
+// HasLiveParts reports whether the actor has watches, children or stashed messages, which cannot be stored. It is
+// called on the actor's goroutine.
+func (c *core) HasLiveParts() bool {
+	return c.stash.hasMessages() || c.x != nil && (len(c.x.watched) > 0 || !c.x.children.Empty())
 }
 
 // PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered

@@ -89,10 +89,23 @@ func (l likeness) replace(restored []*restoredTimer, renewals []renewal) []renew
 		if len(list) == 0 || !l.content && !n.byType {
 			return false
 		}
-		list[0].replaced, candidates[key] = true, list[1:]
-		list[0].t.yieldTo(n.t)
+		old := list[0]
+		old.replaced, candidates[key] = true, list[1:]
+		if old.keepsDue && !old.t.isStopped() && (l.content || l.interval && n.t.interval > 0) {
+			n.t.advance(old.t.due)
+		}
+		old.t.yieldTo(n.t)
 		return true
 	})
+}
+
+// advance makes a running timer due earlier. Like a restored one, it then waits for ResumeTimers.
+func (t *timer) advance(due time.Time) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if due.Before(t.due) && !t.queued && t.clock.Stop() {
+		t.due, t.clock = due, nil
+	}
 }
 
 // yieldTo stops the timer, and makes its handles stop the successor, unless they have been used already.

@@ -19,8 +19,8 @@ import (
 // assertion, and calls them on the actor's goroutine.
 var _ interface {
 	HasTimers() bool
-	SaveTimers(obstacle string) []byte
-	RestoreTimers(data []byte, handles []Timer) (afterStarted func() (lost []error))
+	SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool)
+	RestoreTimers(data []byte, handles []Timer, stored bool) (afterStarted func() (lost, unknown []error))
 	ResumeTimers()
 } = (*core)(nil)
 
@@ -62,34 +62,56 @@ func (c *core) pendingTimers() (list []pendingTimer) {
 // HasTimers reports whether a timer may still fire.
 func (c *core) HasTimers() bool { return len(c.pendingTimers()) > 0 }
 
-// SaveTimers encodes the pending timers, or returns nil if there are none. Encode the state first, which gives ids
-// to the timers that it refers to. If obstacle is set, it says why none of them can continue.
-func (c *core) SaveTimers(obstacle string) []byte {
+// SaveTimers encodes the pending timers relative to now, or returns nil if there are none. Encode the state first,
+// which gives ids to the timers that it refers to. If obstacle is set, it says why none of them can continue.
+//
+// next is when the first of them needs an instance, and complete reports whether all can continue in one.
+func (c *core) SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool) {
 	var list []*actorpb.Timer
-	now := time.Now()
+	complete = true
 	for _, p := range c.pendingTimers() {
 		r := &actorpb.Timer{Id: p.id, Remaining: int64(p.due.Sub(now)), Interval: int64(p.t.interval), Idle: p.t.idle, Obstacle: obstacle}
 		var err error
-		if r.Type, r.Message, err = c.encodeOwn(p.msg); err != nil {
+		if m, unknown := p.msg.(unknownMessage); unknown {
+			r.Type, r.Message = m.typ, m.data
+			if p.due.Before(now) {
+				p.due = now.Add(unknownRetry)
+			}
+		} else if r.Type, r.Message, err = c.encodeOwn(p.msg); err != nil {
 			if endsWithInstance(reflect.TypeOf(p.msg)) {
+				complete = false
 				continue
 			}
 			r.Obstacle = cmp.Or(obstacle, strings.ToValidUTF8(err.Error(), "?"))
 		}
-		list = append(list, r)
+		if list == nil || p.due.Before(next) {
+			next = p.due
+		}
+		list, complete = append(list, r), complete && r.Obstacle == ""
 	}
-	if list == nil {
-		return nil
+	if list != nil {
+		data, _ = proto.Marshal(&actorpb.Timers{SavedAt: now.UnixNano(), Timers: list}) // its strings are valid
 	}
-	data, _ := proto.Marshal(&actorpb.Timers{SavedAt: now.UnixNano(), Timers: list}) // its strings are valid
-	return data
+	return data, next, complete
 }
+
+// unknownMessage is the message of a stored timer that this program cannot decode. The timer does not fire, but is
+// saved again for a program that can.
+type unknownMessage struct {
+	typ  string
+	data []byte
+}
+
+// unknownRetry is how often such a timer needs an instance once it is overdue, since the program may have changed.
+const unknownRetry = 10 * time.Minute
 
 // restoredTimer is a timer between RestoreTimers and the end of Started.
 type restoredTimer struct {
 	t        *timer
 	message  messageKey
 	obstacle string
+	unknown  bool // it has an unknownMessage, and obstacle says why
+	keepsDue bool // renewing it does not postpone it
 	replaced bool
 }
 
@@ -98,17 +120,20 @@ type restoredTimer struct {
 // neither restored nor renewed. The timers do not fire before ResumeTimers.
 //
 // The time since the save counts, but a clock that is behind that of the other node delays no timer.
-func (c *core) RestoreTimers(data []byte, handles []Timer) (afterStarted func() (lost []error)) {
+//
+// stored is set for an entity that stores its timers. It keeps those with an unknown message. It may be started
+// only because a timer is due, so one that Started sets again keeps its due time, or it would never fire.
+func (c *core) RestoreTimers(data []byte, handles []Timer, stored bool) (afterStarted func() (lost, unknown []error)) {
 	var saved actorpb.Timers
 	if err := proto.Unmarshal(data, &saved); err != nil {
-		return func() []error { return []error{err} }
+		return func() (lost, unknown []error) { return []error{err}, nil }
 	}
 	now := time.Now()
 	savedAt := now.Add(-max(0, now.Sub(time.Unix(0, saved.GetSavedAt()))))
 	var list []*restoredTimer
 	byID := map[uint64]*timer{}
 	for _, r := range saved.GetTimers() {
-		restored := c.restoreTimer(r)
+		restored := c.restoreTimer(r, stored)
 		restored.t.id, restored.t.due = r.GetId(), savedAt.Add(time.Duration(r.GetRemaining()))
 		list, byID[r.GetId()] = append(list, restored), restored.t
 	}
@@ -117,19 +142,22 @@ func (c *core) RestoreTimers(data []byte, handles []Timer) (afterStarted func() 
 			h.t.successor = byID[h.t.id]
 		}
 	}
-	return func() []error {
+	return func() (lost, unknown []error) {
 		c.replaceRenewed(list)
 		return discardObstructed(list)
 	}
 }
 
-func (c *core) restoreTimer(r *actorpb.Timer) *restoredTimer {
-	restored := &restoredTimer{message: messageKey{r.GetType(), string(r.GetMessage())}, obstacle: r.GetObstacle()}
+func (c *core) restoreTimer(r *actorpb.Timer, stored bool) *restoredTimer {
+	restored := &restoredTimer{message: messageKey{r.GetType(), string(r.GetMessage())}, obstacle: r.GetObstacle(), keepsDue: stored}
 	msg, err := c.decodeOwn(r.GetType(), r.GetMessage())
 	if err == nil {
 		restored.message = c.keyOf(msg) // as this version of the program encodes it
 	} else if restored.obstacle == "" {
-		restored.obstacle = err.Error()
+		restored.obstacle, restored.unknown = err.Error(), stored
+		if stored {
+			msg = unknownMessage{r.GetType(), r.GetMessage()}
+		}
 	}
 	if interval := time.Duration(r.GetInterval()); r.GetIdle() {
 		restored.t = c.newIdleTick(interval, msg)
@@ -140,20 +168,25 @@ func (c *core) restoreTimer(r *actorpb.Timer) *restoredTimer {
 }
 
 // discardObstructed stops the timers that cannot continue, and describes those that would have fired.
-func discardObstructed(list []*restoredTimer) (lost []error) {
+func discardObstructed(list []*restoredTimer) (lost, unknown []error) {
 	for _, r := range list {
-		if r.obstacle != "" && !r.t.isStopped() {
+		if r.obstacle == "" || r.t.isStopped() {
+			continue
+		}
+		if err := fmt.Errorf("message of type %s: %s", r.message.typ, r.obstacle); r.unknown {
+			unknown = append(unknown, err)
+		} else {
 			r.t.stop()
-			lost = append(lost, fmt.Errorf("message of type %s: %s", r.message.typ, r.obstacle))
+			lost = append(lost, err)
 		}
 	}
-	return lost
+	return lost, unknown
 }
 
 // ResumeTimers starts the restored timers. An overdue one fires once, and keeps its phase if it repeats.
 func (c *core) ResumeTimers() {
 	for _, p := range c.pendingTimers() {
-		if !p.started && p.t.resume() {
+		if _, unknown := p.msg.(unknownMessage); !unknown && !p.started && p.t.resume() {
 			p.t.fire() // on this goroutine, so that overdue timers keep their order
 		}
 	}

@@ -310,6 +310,13 @@ func (n *Node) assemble(ln net.Listener) error {
 			return fmt.Errorf("clusterd: install %T: %w", s, err)
 		}
 	}
+	for _, a := range n.attached {
+		if s, ok := a.service.(core.Checker); ok {
+			if err := s.CheckInstalled(); err != nil {
+				return fmt.Errorf("clusterd: %w", err)
+			}
+		}
+	}
 	n.republish()
 	n.beginLoading()
 	c, err := n.newCore(n.self(), core.RejoinState{})

@@ -18,8 +18,8 @@
 // letters.
 //
 // These entities keep their state in memory. A behavior that embeds [Movable] takes its state along
-// when it changes nodes. For state that survives a crash, see
-// [github.com/pando-go/pando/clusterd/entity] and [github.com/pando-go/pando/clusterd/app].
+// when it changes nodes. With the option of [github.com/pando-go/pando/clusterd/sharding/saved], it also
+// survives a crash. For state that is committed at every message, see [github.com/pando-go/pando/clusterd/entity].
 //
 // # Placement
 //
@@ -40,7 +40,7 @@
 // also move when some nodes are much busier than others. An entity finishes its current message and stops,
 // and its queued messages are forwarded in order. Its state moves with it if the behavior embeds [Movable] or
 // implements [Mover]; otherwise it starts with empty state. When a node is removed without leaving
-// gracefully, its entities start on other nodes with empty state.
+// gracefully, its entities start on other nodes with empty state, or with their last save.
 //
 // Only a leave moves an entity that would lose its state. Otherwise its slot stays, for all colocated
 // kinds, and another slot moves instead if there is one. That applies to the running entities of a kind that
@@ -103,11 +103,11 @@
 // cancels the contexts of running handlers. Delivery is at most once, and a planned move neither loses
 // nor duplicates messages. Messages from one sender to one entity arrive in order, even while the entity
 // or the sender moves. The exceptions to order, such as a node that fails, are listed in
-// https://github.com/pando-go/pando/blob/main/docs/reference/limits.md#order-of-messages.
+// https://github.com/pando-go/pando/blob/main/docs/start/guarantees.md#order-of-messages.
 //
 // # Limits
 //
-// In-memory state does not survive a crash. [Mover] describes what a move keeps. Asks that wait more
+// In-memory state survives a crash only with package saved. [Mover] describes what a move keeps. Asks that wait more
 // than a second for actor.Go or actor.AskThen fail with actor.ErrAnswerLost in a move. A leaving node waits only a
 // limited time for a full link, and then loses what it has not sent, with a warning.
 //

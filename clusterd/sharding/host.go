@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote/msgtype"
@@ -94,6 +95,11 @@ func (h hostService[M]) install(n node) error {
 	router.Host(s.tokens, h.kind, opts.Options)
 	return nil
 }
+
+var _ core.Checker = (*service)(nil)
+
+// CheckInstalled implements core.Checker.
+func (s *service) CheckInstalled() error { return s.tokens.CheckSaving() }
 
 type proxyService struct{}
 

@@ -71,6 +71,9 @@ func (s *service) awaitsSuccessor(inGrace bool) bool {
 		return false
 	}
 	members, self := s.node.View().Members, s.self()
+	if s.tokens.Saves() && slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Status == member.Leaving }) {
+		inGrace = false // the last saves may need that member's replicas, and it waits only for members that leave too
+	}
 	hasOtherHost := func(kind string, statuses ...member.Status) bool {
 		return slices.ContainsFunc(members, func(m clusterd.Member) bool {
 			return m.Node != self && m.Reachable && slices.Contains(statuses, m.Status) && slices.Contains(m.Info.Kinds, kind)

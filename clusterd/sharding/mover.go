@@ -65,7 +65,9 @@ import (
 // Before any entity moves, it handles its mailbox up to the last message that cannot travel, such as one of an
 // unregistered type that it has sent to itself. Later messages of that sort become dead letters. It then waits up to
 // a second for the callbacks of actor.Go and actor.AskThen, if an ask or its stash may depend on them. Meanwhile
-// it handles tells up to the next ask. That ask and the messages behind it move, so a callback can overtake them.
+// it handles tells up to the next ask. That ask and the messages behind it move, unless the reply to an AskThen
+// arrives behind a tell among them. A reply never overtakes a tell, so the entity then handles the messages up to
+// that one too.
 type Mover interface {
 	Snapshot() (proto.Message, error)
 	Restore(proto.Message) error

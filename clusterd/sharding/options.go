@@ -33,7 +33,7 @@ type kindOptions struct {
 // An entity is not idle while a handler, actor.Go or actor.AskThen is in progress. A stashed
 // message or a pending reply keeps it running for up to ten minutes. Timers do not keep it running,
 // and end with it. The node logs a warning for the first entity of the kind that loses one.
-// By default entities are never passivated.
+// By default entities are never passivated. A saved kind differs: see package saved.
 func PassivateAfter(idle time.Duration) Option {
 	return option(func(h *kindOptions) { h.Idle = idle })
 }
@@ -46,8 +46,8 @@ func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit 
 // Remember restarts running entities on their new node after a move, without waiting for a message.
 // By default only entities with [Mover] state are restarted, and the others start on demand.
 //
-// An entity that stops itself is forgotten. Nothing is remembered after a crash; use durable
-// entities for that. If an entity has run before and then fails to start, it is retried with a
+// An entity that stops itself is forgotten. Nothing is remembered after a crash; use package
+// saved for that. If an entity has run before and then fails to start, it is retried with a
 // backoff of up to ten seconds. Remember cannot be combined with passivation.
 func Remember() Option { return option(func(h *kindOptions) { h.Remember = true }) }
 
@@ -65,7 +65,7 @@ func MaxQueue(messages int) Option { return option(func(h *kindOptions) { h.MaxQ
 // WithSupervisor lets s decide what happens to an entity whose handler returns an error or panics. By default
 // the entity restarts as with actor.Backoff, and a [Mover] keeps its state. A restart that s orders discards the
 // state. With actor.Resume, the same behavior continues with the next message. The ask that was being handled
-// fails in any case.
+// fails in any case. A saved kind keeps its state after an error, whatever s decides.
 //
 // actor.StopIt and actor.Escalate stop the entity, and its next message starts a new one. Failures of the
 // constructor, Restore and Started are not passed to s, but always retried with a backoff.
@@ -77,13 +77,30 @@ func WithSupervisor(s actor.Supervisor) Option {
 // nodes, [Host] with this option is equivalent to [Proxy].
 func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = role }) }
 
+// savedIdle is the default of PassivateAfter for a saved kind.
+const savedIdle = 15 * time.Minute
+
+func (h *kindOptions) completeSaving() {
+	h.Saving.StateOf, h.Saving.SetState = stateOf, setState
+	if h.Idle == 0 && h.Limit == 0 && !h.Remember {
+		h.Idle, h.Saving.KeepLive = savedIdle, true
+	}
+}
+
 // errOptions is what Start returns for options that contradict each other.
 var errOptions = errors.New("sharding: Remember cannot be combined with passivation")
 
 func applyOptions(kind string, opts []Option) (kindOptions, error) {
 	var h kindOptions
 	for _, o := range opts {
-		o.apply(&h)
+		if s, ok := o.(router.SavingOption); ok {
+			h.Saving = s.Saving()
+		} else {
+			o.apply(&h)
+		}
+	}
+	if h.Saving != nil {
+		h.completeSaving()
 	}
 	switch {
 	case h.Remember && (h.Idle != 0 || h.Limit != 0):

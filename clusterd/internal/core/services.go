@@ -27,6 +27,12 @@ type Republisher interface {
 	Republish() string
 }
 
+// Checker is an attached service that depends on other services, which may be installed after it.
+type Checker interface {
+	// CheckInstalled is called once all services are installed. An error makes the start fail.
+	CheckInstalled() error
+}
+
 // Finisher is an attached service with work in progress that a hand-off would interrupt.
 type Finisher interface {
 	// FinishWork is called once, on its own goroutine, when the node begins to stop gracefully. The node

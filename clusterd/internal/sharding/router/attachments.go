@@ -2,6 +2,7 @@ package router
 
 import (
 	"reflect"
+	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
@@ -15,8 +16,8 @@ import (
 // attachments is the part of [cell] for timers and watches.
 type attachments interface {
 	HasTimers() bool
-	SaveTimers(obstacle string) []byte
-	RestoreTimers(data []byte, handles []actor.Timer) (afterStarted func() (lost []error))
+	SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool)
+	RestoreTimers(data []byte, handles []actor.Timer, stored bool) (afterStarted func() (lost, unknown []error))
 	ResumeTimers()
 	SaveWatches() []byte
 	RestoreWatches(data []byte) error
@@ -34,18 +35,23 @@ func (b *behavior[M]) MovesTimers() (moves, inStarted bool) {
 }
 
 // snapshot takes the state from m, with the entity's timers and watches. Without a state it returns nil.
-func (b *behavior[M]) snapshot(m mover) (*shardpb.Entity, error) {
-	state, err := snapshot(m, b.entity.queue.id)
+func (b *behavior[M]) snapshot(m mover) (state *shardpb.Entity, err error) {
+	if q := b.entity.queue; q.saver != nil {
+		state, err = q.saver.snapshot(m)
+	} else {
+		state, err = snapshot(m, q.id)
+	}
 	if state != nil {
-		state.Timers, state.Watches = b.entity.SaveTimers(timerObstacle(m, b.user)), b.entity.SaveWatches()
+		state.Timers, _, _ = b.entity.SaveTimers(timerObstacle(m, b.user), time.Now())
+		state.Watches = b.entity.SaveWatches()
 	}
 	return state, err
 }
 
-// restoreAttachments gives the entity the timers and watches of e.state, which the behavior has restored. It precedes
-// the user's Started. The caller calls the result if that succeeds.
-func (e *entity) restoreAttachments(behavior any, isRestart bool) (afterStarted func()) {
-	timers, watches := e.state.GetTimers(), e.state.GetWatches()
+// restoreAttachments gives the entity timers, and the watches of e.state, once the behavior has its state. It precedes
+// the user's Started. The caller calls the result if that succeeds. hasMailbox is false after a move.
+func (e *entity) restoreAttachments(behavior any, timers []byte, hasMailbox bool) (afterStarted func()) {
+	watches := e.state.GetWatches()
 	if len(timers)+len(watches) == 0 {
 		return nil
 	}
@@ -53,14 +59,19 @@ func (e *entity) restoreAttachments(behavior any, isRestart bool) (afterStarted 
 	if err := e.RestoreWatches(watches); err != nil {
 		e.tokens.log.Warn("entity watch discarded", "kind", q.slot.kind, "id", q.id, "error", err)
 	}
-	replaceRenewed := e.RestoreTimers(timers, timersIn(reflect.ValueOf(behavior)))
+	replaceRenewed := e.RestoreTimers(timers, timersIn(reflect.ValueOf(behavior)), q.saver != nil)
 	return func() {
-		if lost := replaceRenewed(); len(lost) > 0 {
+		lost, unknown := replaceRenewed()
+		if len(unknown) > 0 {
+			e.tokens.log.Warn("saved timers cannot be decoded, and are kept", "kind", q.slot.kind, "id", q.id, "count", len(unknown), "error", unknown[0],
+				"remedy", "deploy a program that knows the message")
+		}
+		if len(lost) > 0 {
 			e.tokens.log.Warn("entity timers discarded", "kind", q.slot.kind, "id", q.id, "count", len(lost), "error", lost[0])
 		}
 		switch {
 		case q.arrival != nil: // it has restarted before its mailbox was complete
-		case isRestart:
+		case hasMailbox:
 			e.resumeAttachments()
 		default:
 			q.arrival = new(shardpb.Arrived)
@@ -74,6 +85,8 @@ func (e *entity) handleArrived(marker *shardpb.Arrived) {
 	if e.queue.arrival == marker {
 		e.queue.arrival = nil
 		e.resumeAttachments()
+	} else if s := e.queue.saver; s != nil && marker.GetWake() {
+		s.handleWake()
 	}
 }
 
@@ -94,7 +107,7 @@ func (t *Tokens) bypassQueue(to target, marker *shardpb.Arrived) {
 
 // warnOfDiscardedTimers is called before an entity is passivated.
 func (e *entity) warnOfDiscardedTimers() {
-	if q := e.queue; e.HasTimers() && !q.slot.host.discardsTimers.Swap(true) {
+	if q := e.queue; q.saver == nil && e.HasTimers() && !q.slot.host.discardsTimers.Swap(true) {
 		e.tokens.log.Warn("passivation discarded the timers of an entity", "kind", q.slot.kind, "id", q.id,
 			"remedy", "timers do not count as activity; if they must fire, remove PassivateAfter and AtMost, and let the entity stop itself")
 	}

@@ -19,6 +19,7 @@ import (
 // Host makes this node run entities of a kind. It is called before traffic.
 func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
 	t.kinds[k.Name] = &kind{Options: o, meter: t.Meter.Kind(k.Name), always: bySlot(o.Always), spawn: func(e *entity) error {
+		e.queue.saver = newSaver(e)
 		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, entity: e} },
 			actor.WithMailbox(func() pa.Mailbox { return e }),
 			actor.WithSupervisor(entitySupervisor(e)),
@@ -55,6 +56,7 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 			return err
 		}
 	}
+	defer b.entity.queue.saver.endStart()
 	isRestart := b.entity.started
 	b.entity.started, b.entity.failed = false, false
 	if err := b.start(c, isRestart); err != nil {
@@ -96,14 +98,19 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	var afterStarted func()
-	if b.entity.state.GetType() != "" { // a remembered entity may have no state
+	if s := b.entity.queue.saver; s != nil {
+		var err error
+		if afterStarted, err = s.restore(c.Context(), b.user, isRestart); err != nil {
+			return err
+		}
+	} else if b.entity.state.GetType() != "" { // a remembered entity may have no state
 		b.entity.queue.slot.host.unstrand()
 		if err := restore(b.user, b.entity.state); err == errNoMover {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", b.entity.queue.id, "error", err)
 		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		} else {
-			afterStarted = b.entity.restoreAttachments(b.user, isRestart)
+			afterStarted = b.entity.restoreAttachments(b.user, b.entity.state.GetTimers(), isRestart)
 		}
 	}
 	b.entity.resumeSubscriptions()
@@ -145,6 +152,9 @@ func _[M any]() {
 
 // ReplaceWrapped is called by Context.Become, so that the wrapper stays in place.
 func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
+	if b.entity.queue.saver != nil {
+		panic(errBecomeIsLost)
+	}
 	if b.first == nil {
 		b.first = b.user
 		b.entity.queue.slot.host.losesState.Store(true)
@@ -161,6 +171,7 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	if b.user == nil && !b.entity.started { // if it had started, prepareRestart has failed, and Remember still applies
 		return
 	}
+	b.entity.queue.saver.freeze()
 	unused := b.restored && !b.entity.gotMessage && !b.entity.gotTerminated && (cause == nil || cause == actor.ErrLeaseLost)
 	switch {
 	case b.entity.state != nil:
@@ -171,6 +182,9 @@ func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
 	}
 	b.entity.noteIfStranded()
 	b.entity.suspendSubscriptions()
+	if b.entity.stopping {
+		b.entity.queue.saver.end()
+	}
 	if s, ok := b.user.(actor.Stopper[M]); ok {
 		if b.entity.stopping { // this is a final stop, not a restart
 			b.entity.finalizeState()
@@ -200,14 +214,14 @@ func (b *behavior[M]) saveState() {
 }
 
 // keepState takes the snapshot of a behavior that has failed, for its successor on this node or another. A
-// supervisor of the program's own restarts an entity without its state.
+// supervisor of the program's own restarts an entity without its state, unless that is saved.
 func (b *behavior[M]) keepState() {
 	e, first := b.entity, b.first
 	if first == nil {
 		first = b.user
 	}
 	var state *shardpb.Entity
-	if m, ok := first.(mover); ok && e.started && e.queue.slot.host.Supervisor == nil {
+	if m, ok := first.(mover); ok && e.started && (e.queue.slot.host.Supervisor == nil || e.queue.saver != nil) {
 		var err error
 		if state, err = b.snapshot(m); err != nil {
 			e.tokens.log.Error("entity restarted without its state", "kind", b.kind.Name, "id", e.queue.id, "error", err)

@@ -71,6 +71,7 @@ type cell interface {
 	AwaitsResults() bool
 	CheckOwn(msg any) error
 	TakeStash() []any
+	HasLiveParts() bool
 }
 
 // Package actor finds these methods by type assertion.
@@ -98,9 +99,11 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 func (e *entity) Close(func(any)) {
 	e.queue.arrival = nil
 	e.setInspector(nil)
+	e.queue.saver.end()
 	e.finalizeState()
 	e.closeSubscriptions()
 	e.awaitWorkAfterStop()
+	e.queue.saver.awaitLastWrite()
 	e.tokens.handleEntityStopped(e)
 }
 
@@ -137,6 +140,9 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	switch msg := msg.(type) {
 	case inspectSignal:
 		msg <- e.readContents()
+		return
+	case saverSignal:
+		msg()
 		return
 	case resumeSignal:
 		e.resume()
@@ -220,6 +226,7 @@ func (e *entity) handle(msg any) {
 	if !e.gotMessage {
 		_, e.gotMessage = msg.(mailbox.Carrier)
 	}
+	e.queue.saver.touch()
 	e.beginCall()
 	defer e.endCall()
 	meter.Run(e, func() {

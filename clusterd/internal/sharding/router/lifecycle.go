@@ -109,10 +109,14 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	}
 }
 
-// countStopped decrements the counts of running entities, and wakes any goroutine that waits for the last
-// one.
+// countStopped decrements the counts of running entities.
 func (t *Tokens) countStopped(host *kind) {
 	host.entities.Add(-1)
+	t.countEnded()
+}
+
+// countEnded decrements Running, and wakes any goroutine that waits for it to reach zero.
+func (t *Tokens) countEnded() {
 	if t.Running.Add(-1) == 0 {
 		select {
 		case t.allStopped <- struct{}{}:

@@ -137,8 +137,8 @@ type idleCheck uint32
 // by then, though the entity may not know.
 const maxOwingSeconds = 600
 
-// passivateIfIdle stops an entity that has nothing to do. One that has background work, or an unanswered
-// ask, counts as used. It runs on the entity's goroutine.
+// passivateIfIdle stops an entity that has nothing to do. One that has background work, an unanswered ask or
+// unsaved changes counts as used. It runs on the entity's goroutine.
 func (e *entity) passivateIfIdle(last uint32) {
 	if e.stopIfIdle(last) {
 		e.tokens.Passivated.Add(1)
@@ -149,6 +149,7 @@ func (e *entity) passivateIfIdle(last uint32) {
 func (e *entity) stopIfIdle(last uint32) bool {
 	works, owes := e.cell.PendingWork()
 	q, now := e.queue, e.tokens.clock.Load()
+	works = works || q.saver.holdsUpPassivation()
 	q.lock()
 	defer q.unlock()
 	switch {

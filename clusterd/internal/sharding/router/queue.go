@@ -35,6 +35,7 @@ type queue struct {
 	gate       shedding.Gate     // owned by the entity's goroutine
 	arrival    *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
 	finish     *finish           // nil unless the entity postpones its stop; owned by its goroutine
+	saver      *saver            // of the last entity, if the kind is saved; owned by its goroutine
 	epoch      uint64            // the slot's epoch when the entity started
 	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
 	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue
@@ -228,6 +229,8 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 	case r.isBufferFull(s):
 		return ErrFull
 	case isControl(h.msg):
+	case s.isStrayWake(h.msg):
+		return ErrNobody
 	case s.kind == groupPrefix && !r.groups.attempts.admit(h.msg):
 		return ErrFull
 	case q.isBounded() && s.host.exceedsMaxQueue(q.length(), h.to, h.msg):

@@ -56,6 +56,9 @@ func entitySupervisor(e *entity) actor.Supervisor {
 		default:
 			host.meter.Restarts.Add(1)
 		}
+		if s := e.queue.saver; s != nil && e.started && f.Stack != "" {
+			s.discardAfterPanic()
+		}
 		e.failed = true
 		return d
 	})

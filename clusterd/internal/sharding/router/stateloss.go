@@ -62,7 +62,7 @@ func (k *kind) countDropped(states []placement.SlotState) {
 		var c shardpb.Cargo
 		_ = proto.Unmarshal(s.Data, &c) // this node has encoded it
 		for _, e := range c.GetEntities() {
-			if e.GetType() != "" {
+			if e.GetType() != "" && e.GetSaved() == nil {
 				k.countDiscarded(1, &lossNoHost)
 				k.unstrand()
 			}
@@ -78,7 +78,7 @@ func (e *entity) noteIfStranded() {
 	if e.isMoving() {
 		hasState = e.state.GetType() != ""
 	}
-	if hasState && t.isLastHost(s.kind) {
+	if hasState && s.host.Saving == nil && t.isLastHost(s.kind) {
 		s.host.stranded.Add(1)
 	}
 }

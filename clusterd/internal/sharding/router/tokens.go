@@ -127,6 +127,7 @@ type Options struct {
 
 	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with the same state
 	Prepare    func(behavior any) error // is called with each new behavior, and may refuse it; optional
+	Saving     *Saving                  // nil unless the entities keep a stored copy
 }
 
 // kind is a kind that runs here.
@@ -147,6 +148,8 @@ type kind struct {
 	droppedAsks    atomic.Uint64
 	refused        atomic.Uint64
 	discardsTimers atomic.Bool // passivation has discarded a timer
+	unsaved        unsavedSet
+	lostSave       atomic.Bool // a last save has failed while the node was stopping
 
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
 	hasEmpty      atomic.Bool            // one has started with an empty struct that does not

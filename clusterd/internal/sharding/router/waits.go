@@ -20,6 +20,7 @@ type waits struct {
 	// The others get theirs from [Tokens.Leaving].
 	forOrder context.Context
 	expire   context.CancelFunc
+	leaving  bool
 }
 
 func newWaits() *waits {
@@ -32,7 +33,7 @@ func newWaits() *waits {
 // Leaving limits the waits that have begun before this node's leave.
 func (t *Tokens) Leaving() {
 	w := t.waits.Load()
-	t.waits.Store(&waits{ctx: w.ctx, cancel: w.cancel, forOrder: w.ctx, expire: func() {}})
+	t.waits.Store(&waits{ctx: w.ctx, cancel: w.cancel, forOrder: w.ctx, expire: func() {}, leaving: true})
 	share, cancel := t.withinLeave(w)
 	context.AfterFunc(share, func() { cancel(); w.expire() })
 }

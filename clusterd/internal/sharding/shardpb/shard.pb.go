@@ -1457,6 +1457,7 @@ type Entity struct {
 	Timers        []byte `protobuf:"bytes,5,opt,name=timers,proto3" json:"timers,omitempty"`   // a pando.actor.v1.Timers
 	Watches       []byte `protobuf:"bytes,6,opt,name=watches,proto3" json:"watches,omitempty"` // a pando.actor.v1.Watches
 	Subscriptions []byte `protobuf:"bytes,15,opt,name=subscriptions,proto3" json:"subscriptions,omitempty"`
+	Saved         *Saved `protobuf:"bytes,16,opt,name=saved,proto3" json:"saved,omitempty"` // set if the node that took the snapshot saves the kind
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1540,16 +1541,94 @@ func (x *Entity) GetSubscriptions() []byte {
 	return nil
 }
 
+func (x *Entity) GetSaved() *Saved {
+	if x != nil {
+		return x.Saved
+	}
+	return nil
+}
+
+// Saved says how the snapshot of a saved entity relates to its stored copy.
+type Saved struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The copy has one of these tokens. Without any, the copy replaces the snapshot's state and timers.
+	Tokens        []uint64 `protobuf:"fixed64,1,rep,packed,name=tokens,proto3" json:"tokens,omitempty"`
+	Version       uint32   `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`     // of the state; 0 = that of the reader
+	Unchanged     bool     `protobuf:"varint,3,opt,name=unchanged,proto3" json:"unchanged,omitempty"` // the copy has the same state and timers
+	Stored        bool     `protobuf:"varint,4,opt,name=stored,proto3" json:"stored,omitempty"`       // the copy may have a state
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Saved) Reset() {
+	*x = Saved{}
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Saved) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Saved) ProtoMessage() {}
+
+func (x *Saved) ProtoReflect() protoreflect.Message {
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Saved.ProtoReflect.Descriptor instead.
+func (*Saved) Descriptor() ([]byte, []int) {
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+}
+
+func (x *Saved) GetTokens() []uint64 {
+	if x != nil {
+		return x.Tokens
+	}
+	return nil
+}
+
+func (x *Saved) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *Saved) GetUnchanged() bool {
+	if x != nil {
+		return x.Unchanged
+	}
+	return false
+}
+
+func (x *Saved) GetStored() bool {
+	if x != nil {
+		return x.Stored
+	}
+	return false
+}
+
 // Arrived is a marker that an entity sends to itself after a move. It arrives behind the entity's former mailbox.
 type Arrived struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
+	Wake          bool                   `protobuf:"varint,1,opt,name=wake,proto3" json:"wake,omitempty"` // it is from the stored copy of a saved entity instead, whose timer is overdue
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Arrived) Reset() {
 	*x = Arrived{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1561,7 +1640,7 @@ func (x *Arrived) String() string {
 func (*Arrived) ProtoMessage() {}
 
 func (x *Arrived) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1574,7 +1653,14 @@ func (x *Arrived) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Arrived.ProtoReflect.Descriptor instead.
 func (*Arrived) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
+}
+
+func (x *Arrived) GetWake() bool {
+	if x != nil {
+		return x.Wake
+	}
+	return false
 }
 
 // LateState follows a slot from an entity that was detached from it. It is routed like a message for
@@ -1593,7 +1679,7 @@ type LateState struct {
 
 func (x *LateState) Reset() {
 	*x = LateState{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +1691,7 @@ func (x *LateState) String() string {
 func (*LateState) ProtoMessage() {}
 
 func (x *LateState) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1704,7 @@ func (x *LateState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LateState.ProtoReflect.Descriptor instead.
 func (*LateState) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *LateState) GetFrom() *Node {
@@ -1675,7 +1761,7 @@ type Flush struct {
 
 func (x *Flush) Reset() {
 	*x = Flush{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1687,7 +1773,7 @@ func (x *Flush) String() string {
 func (*Flush) ProtoMessage() {}
 
 func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1700,7 +1786,7 @@ func (x *Flush) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flush.ProtoReflect.Descriptor instead.
 func (*Flush) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *Flush) GetAddress() string {
@@ -1726,7 +1812,7 @@ type Flushed struct {
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[26]
+	mi := &file_pando_sharding_shard_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1738,7 +1824,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[26]
+	mi := &file_pando_sharding_shard_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1751,7 +1837,7 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{26}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *Flushed) GetTicket() uint64 {
@@ -1848,7 +1934,7 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\vDetachProbe\"\x10\n" +
 	"\x0eDetachProbeAck\">\n" +
 	"\x05Cargo\x125\n" +
-	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"\xd4\x01\n" +
+	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"\x84\x02\n" +
 	"\x06Entity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04type\x18\x02 \x01(\tR\x04type\x12\x14\n" +
@@ -1857,8 +1943,15 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"detachedOn\x12\x16\n" +
 	"\x06timers\x18\x05 \x01(\fR\x06timers\x12\x18\n" +
 	"\awatches\x18\x06 \x01(\fR\awatches\x12$\n" +
-	"\rsubscriptions\x18\x0f \x01(\fR\rsubscriptions\"\t\n" +
-	"\aArrived\"\xc1\x01\n" +
+	"\rsubscriptions\x18\x0f \x01(\fR\rsubscriptions\x12.\n" +
+	"\x05saved\x18\x10 \x01(\v2\x18.pando.sharding.v1.SavedR\x05saved\"o\n" +
+	"\x05Saved\x12\x16\n" +
+	"\x06tokens\x18\x01 \x03(\x06R\x06tokens\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\rR\aversion\x12\x1c\n" +
+	"\tunchanged\x18\x03 \x01(\bR\tunchanged\x12\x16\n" +
+	"\x06stored\x18\x04 \x01(\bR\x06stored\"\x1d\n" +
+	"\aArrived\x12\x12\n" +
+	"\x04wake\x18\x01 \x01(\bR\x04wake\"\xc1\x01\n" +
 	"\tLateState\x12+\n" +
 	"\x04from\x18\x01 \x01(\v2\x17.pando.sharding.v1.NodeR\x04from\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\rR\x06offset\x12\x12\n" +
@@ -1884,7 +1977,7 @@ func file_pando_sharding_shard_proto_rawDescGZIP() []byte {
 	return file_pando_sharding_shard_proto_rawDescData
 }
 
-var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
 var file_pando_sharding_shard_proto_goTypes = []any{
 	(*Packet)(nil),         // 0: pando.sharding.v1.Packet
 	(*Census)(nil),         // 1: pando.sharding.v1.Census
@@ -1909,10 +2002,11 @@ var file_pando_sharding_shard_proto_goTypes = []any{
 	(*DetachProbeAck)(nil), // 20: pando.sharding.v1.DetachProbeAck
 	(*Cargo)(nil),          // 21: pando.sharding.v1.Cargo
 	(*Entity)(nil),         // 22: pando.sharding.v1.Entity
-	(*Arrived)(nil),        // 23: pando.sharding.v1.Arrived
-	(*LateState)(nil),      // 24: pando.sharding.v1.LateState
-	(*Flush)(nil),          // 25: pando.sharding.v1.Flush
-	(*Flushed)(nil),        // 26: pando.sharding.v1.Flushed
+	(*Saved)(nil),          // 23: pando.sharding.v1.Saved
+	(*Arrived)(nil),        // 24: pando.sharding.v1.Arrived
+	(*LateState)(nil),      // 25: pando.sharding.v1.LateState
+	(*Flush)(nil),          // 26: pando.sharding.v1.Flush
+	(*Flushed)(nil),        // 27: pando.sharding.v1.Flushed
 }
 var file_pando_sharding_shard_proto_depIdxs = []int32{
 	1,  // 0: pando.sharding.v1.Packet.census:type_name -> pando.sharding.v1.Census
@@ -1942,13 +2036,14 @@ var file_pando_sharding_shard_proto_depIdxs = []int32{
 	11, // 24: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
 	22, // 25: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
 	5,  // 26: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
-	5,  // 27: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
-	22, // 28: pando.sharding.v1.LateState.rest:type_name -> pando.sharding.v1.Entity
-	29, // [29:29] is the sub-list for method output_type
-	29, // [29:29] is the sub-list for method input_type
-	29, // [29:29] is the sub-list for extension type_name
-	29, // [29:29] is the sub-list for extension extendee
-	0,  // [0:29] is the sub-list for field type_name
+	23, // 27: pando.sharding.v1.Entity.saved:type_name -> pando.sharding.v1.Saved
+	5,  // 28: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
+	22, // 29: pando.sharding.v1.LateState.rest:type_name -> pando.sharding.v1.Entity
+	30, // [30:30] is the sub-list for method output_type
+	30, // [30:30] is the sub-list for method input_type
+	30, // [30:30] is the sub-list for extension type_name
+	30, // [30:30] is the sub-list for extension extendee
+	0,  // [0:30] is the sub-list for field type_name
 }
 
 func init() { file_pando_sharding_shard_proto_init() }
@@ -1981,7 +2076,7 @@ func file_pando_sharding_shard_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_sharding_shard_proto_rawDesc), len(file_pando_sharding_shard_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   27,
+			NumMessages:   28,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
