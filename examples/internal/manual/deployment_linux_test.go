@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -19,14 +20,14 @@ const (
 	healthy    = "pandoctl status && pandoctl safe-to-stop $PANDO_ADDRESS && echo exit code 0"
 )
 
-// The polls keep their votes while each machine is restarted in turn.
+// The saved polls keep their votes while each machine is restarted in turn, and when all of them crash.
 func TestSystemPollsInProduction(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Need(t, "openssl", "openssl")
 	proctest.Need(t, "curl", "curl")
 	t.Parallel()
 	const post = "curl -sS -X POST -w 'status %{http_code}' $PANDO_HTTP/polls/"
-	m := newMachines(t, proctest.Build(t, "examples/polls"))
+	m := newMachines(t, buildSource(t, savedPollsSource(t)))
 	m.install()
 	m.await(post+"lunch/1", "status 400", 0)
 	m.await(post+strings.Repeat("x", 513)+"/soup", "status 400", 0)
@@ -35,7 +36,23 @@ func TestSystemPollsInProduction(t *testing.T) {
 		m.run("systemctl stop polls\nsystemctl start --no-block polls", i)
 		m.await(healthy, "exit code 0", 0, 1, 2)
 	}
+	m.await("pandoctl entity tally lunch | tr -d ' '", `"soup":3`, 0)
+	for _, node := range m.nodes {
+		node.Kill()
+	}
+	m.run("systemctl start --no-block polls", 0, 1, 2)
 	m.await("echo votes: $(curl -sS $PANDO_HTTP/polls/lunch/soup)", "votes: 3\n", 0, 1, 2)
+}
+
+// savedPollsSource returns examples/polls as one file, with the change that the deployment guide describes.
+func savedPollsSource(t *testing.T) string {
+	all := blocks(t, filepath.Join(root, deployment))
+	change := all[slices.IndexFunc(all, func(b block) bool { return strings.Contains(b.text, "saved.Every") })].text
+	source := read(t, filepath.Join(root, "examples", "polls", "main.go"))
+	source = regexp.MustCompile(`\tservice.Cluster.Services = .*\n`).ReplaceAllLiteralString(source, change)
+	source = strings.Replace(source, "import (", fmt.Sprintf("import (%q; %q", module+"/clusterd/sharding/saved", module+"/remote"), 1)
+	_, poll, _ := strings.Cut(read(t, filepath.Join(root, "examples", "polls", "poll.go")), "\n)\n")
+	return source + poll
 }
 
 // The commands of the deployment guide install three machines, and those of the backup guide restore them.
