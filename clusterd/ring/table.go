@@ -32,7 +32,7 @@ type TableOption[M proto.Message] func(*Table[M])
 // commutative, associative, idempotent and the same on all nodes. It may modify and return a.
 //
 // A deletion removes earlier writes and keeps later ones, even if their writers have not seen it;
-// docs/reference/limits.md describes the limits. A value written before the table had Merge is merged too, but
+// docs/building-blocks/ring.md describes the limits. A value written before the table had Merge is merged too, but
 // overrides a write that has not read it.
 func Merge[M proto.Message](f func(a, b M) M) TableOption[M] {
 	return func(t *Table[M]) { t.merge = f }

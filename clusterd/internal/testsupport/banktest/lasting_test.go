@@ -117,7 +117,7 @@ func (s *scenario) fillDisks() {
 const anyShard = -1
 
 // unwritableShardMoves reports whether a move has been planned for the shard since most of its disks began to refuse
-// all writes. The shard may then serve no reads: see "Recovery times" in docs/reference/limits.md. The second disk can
+// all writes. The shard may then serve no reads: see "Stalled work" in docs/start/guarantees.md. The second disk can
 // cause that plan itself, because it reports free space and so seems to have recovered until a write fails.
 func (s *scenario) unwritableShardMoves(shard int) bool {
 	return slices.ContainsFunc(s.unwritableShards, func(before durable.Row) bool {
