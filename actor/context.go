@@ -42,8 +42,8 @@ func (c *Context[M]) Proto() pa.Context { return c.cell.core.decoratedContext() 
 
 // Reply replies to the current message. Only the first reply is delivered. A second reply, or a
 // reply to a message that was not an ask, becomes a dead letter. The reply of an entity, or to a
-// caller on another node, must be able to travel: see remote.RegisterType. It may overtake what the
-// actor has told the caller before, so end a series of tells with another tell.
+// caller on another node, must be able to travel: see remote.RegisterType. A reply to [AskThen] stays
+// behind what the actor has told the caller. One to a caller outside an actor does not wait for tells.
 //
 // An error is passed to [Context.Fail], unless it is a protobuf message.
 func (c *Context[M]) Reply(answer any) {

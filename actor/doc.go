@@ -33,8 +33,8 @@
 //
 // A message is delivered at most once. Messages from one sender to one receiver arrive in order,
 // locally and across nodes. An undeliverable message becomes a [DeadLetter] with a reason, and its
-// [Ask] fails with that reason. Messages from different senders are not ordered, and neither is a reply to a
-// caller outside an actor. All exceptions to order are listed in
+// [Ask] fails with that reason. Messages from different senders are not ordered, and a reply to a
+// caller outside an actor is not ordered with tells. All exceptions to order are listed in
 // https://github.com/pando-go/pando/blob/main/docs/start/guarantees.md#order-of-messages.
 //
 // # Concurrency
