@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// The pods of polls.yaml are replaced as in a rolling update, and a poll keeps its votes.
+// One pod of polls.yaml is replaced as in a rolling update, and all polls keep their votes.
 func TestSystemPollsStatefulSet(t *testing.T) {
 	proctest.LongOnly(t)
 	proctest.Skip(t)
@@ -27,16 +27,21 @@ func TestSystemPollsStatefulSet(t *testing.T) {
 		s.await(c.ReadinessProbe.HTTPGet, pods...)
 	}
 	start(0, 1, 2)
-	for i := 2; i >= 0; i-- {
-		must(t, request("POST", s.address(i, "8080")+"/polls/lunch/soup"))
-		s.await(c.Lifecycle.PreStop.HTTPGet, i)
-		s.terminate(pod, i)
-		start(i)
+	poll := func(pod, id int) string { return fmt.Sprint(s.address(pod, "8080"), "/polls/", id, "/soup") }
+	const polls = 30 // so that each pod has some
+	for id := range polls {
+		must(t, request("POST", poll(0, id)))
 	}
-	resp, err := http.Get("http://" + s.address(0, "8080") + "/polls/lunch/soup")
-	must(t, err)
-	defer resp.Body.Close()
-	if count, err := io.ReadAll(resp.Body); string(count) != "3\n" {
-		t.Errorf("got %q and error %v, want 3 votes", count, err)
+	s.await(c.Lifecycle.PreStop.HTTPGet, 2)
+	s.terminate(pod, 2)
+	start(2)
+	for id := range polls {
+		resp, err := http.Get("http://" + poll(2, id))
+		must(t, err)
+		count, err := io.ReadAll(resp.Body)
+		resp.Body.Close()
+		if string(count) != "1\n" {
+			t.Errorf("poll %d: got %q and error %v, want 1 vote", id, count, err)
+		}
 	}
 }

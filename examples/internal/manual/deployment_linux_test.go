@@ -91,14 +91,13 @@ type machines struct {
 	program, pandoctl   string
 	dir                 string // the working directory, which the machines share
 	cluster, web, admin []string
-	probes              []string
 	nodes               [3]*proctest.Process
 }
 
 func newMachines(t *testing.T, program string) *machines {
 	return &machines{
 		t: t, program: program, pandoctl: proctest.Build(t, "clusterd/pandoctl"), dir: t.TempDir(),
-		cluster: proctest.Ports(t, 3), web: proctest.Ports(t, 3), admin: proctest.Ports(t, 3), probes: proctest.Ports(t, 3),
+		cluster: proctest.Ports(t, 3), web: proctest.Ports(t, 3), admin: proctest.Ports(t, 3),
 	}
 }
 
@@ -169,7 +168,7 @@ func (m *machines) command(i int, script string) *exec.Cmd {
 	variables, _ := os.ReadFile(file) // the first steps create it
 	cmd.Dir, cmd.Env = m.dir, append(strings.Fields(string(variables)), "PATH="+os.Getenv("PATH"), "PANDO_DIR="+data,
 		"PANDO_SEEDS="+strings.Join(m.cluster, ","), "PANDO_ADDRESS="+m.cluster[i], "PANDO_HTTP="+m.web[i], "PANDO_ADMIN="+m.admin[i],
-		"PANDO_PROBES="+m.probes[i])
+		"PANDO_PROBES=") // without probes, a stop does not wait for a load balancer
 	return cmd
 }
 

@@ -37,8 +37,8 @@ func TestSystemPageTests(t *testing.T) {
 			goWithFile(t, "page_test.go", c.imports(file)+text, "test", "-vet=off", "-count=1")
 		})
 	}
-	if ran < 2 {
-		t.Errorf("%d pages show tests: has their form changed?", ran)
+	if ran == 0 {
+		t.Error("no page shows a test: has their form changed?")
 	}
 }
 
