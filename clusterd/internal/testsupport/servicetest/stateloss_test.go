@@ -117,7 +117,7 @@ func TestRunReportsAFailedSnapshot(t *testing.T) {
 	})
 }
 
-func TestOnlyALocalLeaveReportsAFailedSnapshot(t *testing.T) {
+func TestLeaveReportsAFailedSnapshotIfAnotherHostStays(t *testing.T) {
 	command := func(path string) func(*clustertest.Kit) {
 		return func(k *clustertest.Kit) {
 			handler, err := admin.New(k.Node(1), admin.Config{Token: "a-long-enough-token"})
@@ -139,7 +139,7 @@ func TestOnlyALocalLeaveReportsAFailedSnapshot(t *testing.T) {
 		wantErr, wantLog bool
 	}{
 		{"Close", 2, closeFirst, true, true},
-		{"pandoctl leave", 2, command("/leave"), false, true},
+		{"pandoctl leave", 2, command("/leave"), true, true},
 		{"pandoctl shutdown", 2, command("/shutdown"), false, false},
 		{"the last host", 1, closeFirst, false, true},
 		{"after a join has lost the states", 1, func(k *clustertest.Kit) {
