@@ -171,6 +171,13 @@ groups:
     annotations:
       summary: "In-memory entities that have moved, or that always run, cannot start."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
+  - alert: PandoEntityStateUnsaved
+    expr: pando_problems{code="entity_state_unsaved"} > 0
+    for: 1m
+    labels: {severity: critical, code: entity_state_unsaved}
+    annotations:
+      summary: "Saved entities cannot write their states, so a crash would lose more than one interval."
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoEntityQueueDeep
     expr: pando_problems{code="entity_queue_deep"} > 0
     for: 5m

@@ -37,4 +37,7 @@ func (c collector) handlers(to metricSink) {
 	gauge(to, "entity_handlers_stuck", "Handlers that have been running for at least 10 seconds.", b.StuckCount)
 	gauge(to, "entity_mailbox_messages", "Messages that wait for the entities of this node.", b.Queued)
 	gauge(to, "entity_mailbox_max_messages", "Messages in the deepest queue of an entity or shard.", deepest)
+	for _, u := range router.Unsaved(c.node.System()) {
+		gauge(to, "entity_unsaved_seconds", "Age of the oldest change of a saved entity that a crash of this node would lose.", u.Age.Seconds(), "kind", u.Kind)
+	}
 }

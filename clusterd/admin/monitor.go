@@ -38,7 +38,7 @@ func (m *monitor) overview() Overview {
 // findings returns the problems that do not follow from other fields of the node's report.
 func (m *monitor) findings(r *Report) (all problemList) {
 	found := append(health.Findings(m.node.System()), entityFindings(m.node)...)
-	found = slices.Concat(found, m.names.findings(), drainFindings(m.node), memoryFindings(m.node, r.Memory))
+	found = slices.Concat(found, unsavedFindings(m.node), m.names.findings(), drainFindings(m.node), memoryFindings(m.node, r.Memory))
 	for _, f := range found {
 		all.add(f.Condition, r.Address, f.Text, f.Remedy)
 	}

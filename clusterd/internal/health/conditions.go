@@ -56,6 +56,7 @@ var (
 	WorkOverdue          = define("entity_work_overdue", Warning, 0, "A timer, task, job, send or index backfill has been failing or waiting for ten minutes.")
 	FieldsUnknown        = define("entity_fields_unknown", Critical, 0, "Entities refuse work because another version of the program has changed a stored type.")
 	StartFailing         = define("entity_start_failing", Critical, time.Minute, "In-memory entities that have moved, or that always run, cannot start.")
+	StateUnsaved         = define("entity_state_unsaved", Critical, time.Minute, "Saved entities cannot write their states, so a crash would lose more than one interval.")
 	QueueDeep            = define("entity_queue_deep", Warning, 5*time.Minute, "An entity receives messages faster than it handles them.")
 	SendsParked          = define("entity_sends_parked", Critical, 0, "A send of a typed entity failed, and waits to be retried or discarded.")
 	SendsUndelivered     = define("entity_sends_undelivered", Warning, 0, "A durable send was dropped in the last hour.")

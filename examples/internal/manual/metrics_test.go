@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
@@ -21,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/clusterd/sharding/saved"
 )
 
 // metric is a row of docs/reference/metrics.md. Labels is a sorted, comma-separated list.
@@ -81,14 +83,15 @@ func allServices(int) clusterd.Config {
 	cart := actor.NewKind("cart", func(string) actor.Behavior[string] { return nil })
 	account := durable.NewKind("account", func(string) durable.Behavior[string] { return nil })
 	orders := entity.Define[int]("order")
-	handlers := []entity.Handler{
+	carts := entity.Define[int]("saved-cart")
+	handlers := append(saved.Handlers(carts),
 		entity.NewCommand[int](orders, "place").Handle(func(*entity.Context[int], int) error { return nil }),
 		entity.NewProjection("sales").Handle(entity.OnState(orders, func(*entity.Attempt, entity.Record[*int]) error { return nil })),
-	}
+	)
 	return clusterd.Config{
 		Logger: slog.New(slog.DiscardHandler),
 		Services: []clusterd.Service{
-			sharding.Host(cart), entity.Host(durable.Host(durable.Config{Shards: 4}, account).(entity.Backend), handlers...),
+			sharding.Host(cart, saved.Every(carts, time.Second)), entity.Host(durable.Host(durable.Config{Shards: 4}, account).(entity.Backend), handlers...),
 			pubsub.Host(), replicated.Host(), ring.Host(ring.Config{}),
 		},
 	}
