@@ -3,6 +3,7 @@
 package saved
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -15,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
@@ -24,8 +26,8 @@ func startNodes(b *testing.B, nodes int, p func() program) (first *clusterd.Node
 	for range nodes {
 		p := p()
 		cfg := clusterd.Config{
-			Name: "bench", Listen: "127.0.0.1:0", FoundAlone: first == nil, Logger: slog.New(slog.DiscardHandler), LeaveTimeout: 2 * time.Second,
-			Services: []clusterd.Service{p.host, entity.Host(embedded.New(durable.Config{InMemory: true, Shards: 4}), p.handlers...)},
+			Name: "bench", Listen: "127.0.0.1:0", FoundAlone: first == nil, Logger: slog.New(slog.DiscardHandler),
+			Services: []clusterd.Service{p.host, entity.Host(embedded.New(durable.Config{InMemory: true, Shards: 4, Replicas: nodes}), p.handlers...)},
 		}
 		if first != nil {
 			cfg.Seeds = []string{first.Self().Address}
@@ -94,8 +96,8 @@ const tickInterval = 50 * time.Millisecond
 
 var tickerText = strings.Repeat("x", 180)
 
-// BenchmarkTicking reports the CPU time of three nodes for 20 ticks of an entity with a state of 200 bytes. Each
-// iteration takes one interval.
+// BenchmarkTicking reports the CPU time of three nodes for 20 ticks of an entity with a state of 200 bytes, beyond
+// that of an idle cluster. Each iteration takes one interval.
 func BenchmarkTicking(b *testing.B) {
 	const entities = 200
 	type state struct {
@@ -122,6 +124,9 @@ func BenchmarkTicking(b *testing.B) {
 			}
 			n := startNodes(b, 3, func() program { return program{handlers, sharding.Host(tickers, opts...)} })
 			time.Sleep(3 * time.Second) // the shards get their replicas
+			idle := cpuTime()
+			time.Sleep(interval)
+			idle = cpuTime() - idle
 			for i := range entities {
 				var err error
 				if id := fmt.Sprint("c", i); kind == "typed" {
@@ -140,9 +145,27 @@ func BenchmarkTicking(b *testing.B) {
 			for b.Loop() {
 				time.Sleep(interval)
 			}
-			b.ReportMetric(float64((cpuTime()-before).Microseconds())/float64(ticks.Load())*20, "cpu-µs/20ticks")
+			used := cpuTime() - before - idle*time.Duration(b.N)
+			b.ReportMetric(float64(used.Microseconds())/float64(ticks.Load())*20, "cpu-µs/20ticks")
 			b.ReportMetric(float64(ticks.Load())/entities/b.Elapsed().Seconds(), "ticks/s")
 		})
+	}
+}
+
+// BenchmarkStop stops a node with 20,000 idle entities that have timers, and 2,000 that have unsaved changes.
+func BenchmarkStop(b *testing.B) {
+	for range b.N {
+		b.StopTimer()
+		n := startNodes(b, 1, new(world).counters)
+		askAll(b, n, 20_000, "after", int(time.Hour))
+		for router.Unsaved(n.System())[0].Count > 0 {
+			time.Sleep(100 * time.Millisecond)
+		}
+		askAll(b, n, 2_000, "add", 1)
+		b.StartTimer()
+		if err := errors.Join(n.Close(), n.Err()); err != nil {
+			b.Fatal(err)
+		}
 	}
 }
 

@@ -78,5 +78,6 @@
 // The typed entity's state is the entity's State, so lists, indexes, inspection and backups apply to it. The map
 // "saved.record" has one item, with the random token of the instance that may write, the number of its last write,
 // and the timers. While there are timers, the typed timer "saved.wake" starts the entity unless a write postpones
-// it. An entity that has never had a state to save removes its item when it stops, but a crash leaves that behind.
+// it. An entity that has never had a state to save removes its item when it stops, but a crash, or a node that stops with
+// thousands of them, leaves that behind.
 package saved

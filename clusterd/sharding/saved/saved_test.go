@@ -144,6 +144,24 @@ func TestPassivation(t *testing.T) {
 	})
 }
 
+func TestManyIdleEntitiesStopWithSlowStore(t *testing.T) {
+	const count = 200
+	w := &world{stores: 1, opts: []sharding.Option{sharding.PassivateAfter(5 * time.Second)}}
+	w.run(t, 2, func() {
+		askAll(w.T, w.Node(2), count, "get", 0)
+		w.Slow(1, 2, 300*time.Millisecond)
+		time.Sleep(20 * time.Second)
+		w.want("tokens after the passivation", w.copies(), 0)
+
+		askAll(w.T, w.Node(2), count, "get", 0)
+		w.do("changed", "add", 1)
+		if err := errors.Join(w.Node(2).Close(), w.Node(2).Err()); err != nil {
+			w.T.Error(err)
+		}
+		w.want("saved", w.saved("changed"), 1)
+	})
+}
+
 func TestDefaultPassivation(t *testing.T) {
 	for name, tt := range map[string]struct {
 		opts []sharding.Option

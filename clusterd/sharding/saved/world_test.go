@@ -354,15 +354,19 @@ func (w *world) copies() (n int) {
 
 // addToAll adds to n counters, and returns the sum of the replies.
 func (w *world) addToAll(n, arg int) int {
-	w.T.Helper()
+	return askAll(w.T, w.Node(1), n, "add", arg)
+}
+
+// askAll asks n counters concurrently, and returns the sum of the replies.
+func askAll(t testing.TB, node *clusterd.Node, n int, name string, arg int) int {
 	var sum atomic.Int64
 	var all sync.WaitGroup
 	for worker := range min(n, 100) {
 		all.Go(func() {
 			for i := worker; i < n; i += 100 {
-				got, err := ask(w.Node(1), fmt.Sprint("c", i), "add", arg)
+				got, err := ask(node, fmt.Sprint("c", i), name, arg)
 				if sum.Add(int64(got)); err != nil {
-					w.T.Errorf("c%d: %v", i, err)
+					t.Errorf("c%d: %v", i, err)
 					return
 				}
 			}

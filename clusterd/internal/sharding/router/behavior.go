@@ -26,6 +26,9 @@ func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
 			actor.WithContext(func() context.Context { return WithTerm(t.lease.Load(), t.View().Cluster, e.queue.epoch) }))
 		return err
 	}}
+	if o.Saving != nil {
+		t.kinds[k.Name].optionalWrites = make(chan struct{}, maxOptionalWrites)
+	}
 }
 
 // behavior wraps the user's behavior. It creates that on the entity's goroutine, and snapshots and

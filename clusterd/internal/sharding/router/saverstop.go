@@ -71,13 +71,16 @@ func (s *saver) end() {
 	e, c := s.entity, s.frozen
 	handsOver := e.state.GetType() != "" && (c == nil || e.fault != nil || e.isMoving() && !e.tokens.isLastHost(e.queue.slot.kind))
 	changed := c != nil && (c.err != nil || c.sums != s.ledger.sums)
+	if !changed || c.err != nil {
+		s.kind.unsaved.reset(s, time.Time{})
+	}
 	switch {
-	case c != nil && c.err != nil:
+	case c == nil:
+	case c.err != nil:
 		if !handsOver {
 			s.reportLoss(c.err)
 		}
-		s.kind.unsaved.reset(s, time.Time{})
-	case changed || c != nil && !handsOver && (c.Timers != nil || !s.ledger.stored):
+	case changed || !handsOver && (c.Timers != nil || !s.ledger.stored):
 		w := s.begin(c)
 		if w.Last = !handsOver; w.Last {
 			w.WakeIn -= s.grace() // no instance remains that could fire the timer first
@@ -85,8 +88,6 @@ func (s *saver) end() {
 		if done := s.writeLast(w, changed); changed && !handsOver {
 			s.lastWrite = done
 		}
-	default:
-		s.kind.unsaved.reset(s, time.Time{})
 	}
 	if e.state.GetType() != "" && s.ledger.Token != 0 {
 		s.completeSnapshot(handsOver, changed)
@@ -114,14 +115,33 @@ func (s *saver) writeLast(w Write, hasChanges bool) (done chan struct{}) {
 	go func() {
 		defer t.countEnded()
 		defer close(done)
-		defer s.kind.unsaved.reset(s, time.Time{})
 		if !hasChanges {
-			_ = s.write(ctx, w) // a failure delays a wake, or leaves a token behind
-		} else if err := s.writeUntilCommitted(ctx, w); err != nil {
+			s.writeOptional(ctx, w)
+			return
+		}
+		if err := s.writeUntilCommitted(ctx, w); err != nil {
 			s.reportLoss(err)
 		}
+		s.kind.unsaved.reset(s, time.Time{})
 	}()
 	return done
+}
+
+// Any number of idle entities may stop at once. Their last writes only make a wake punctual or remove a token, and
+// must not crowd out the writes of changes.
+const (
+	maxOptionalWrites = 64          // of a kind at a time
+	optionalWriteWait = time.Second // after which a stopping node omits one
+)
+
+func (s *saver) writeOptional(ctx context.Context, w Write) {
+	began := time.Now()
+	s.kind.optionalWrites <- struct{}{}
+	defer func() { <-s.kind.optionalWrites }()
+	if waited := time.Since(began); waited < optionalWriteWait || !s.entity.tokens.isStopping() {
+		w.WakeIn = max(w.WakeIn-waited, 0)
+		_ = s.write(ctx, w)
+	}
 }
 
 // writeUntilCommitted gives up when the node ends. One that is stopping gives up once the store has committed

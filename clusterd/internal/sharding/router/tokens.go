@@ -149,7 +149,8 @@ type kind struct {
 	refused        atomic.Uint64
 	discardsTimers atomic.Bool // passivation has discarded a timer
 	unsaved        unsavedSet
-	lostSave       atomic.Bool // a last save has failed while the node was stopping
+	optionalWrites chan struct{} // a semaphore; see [saver.writeOptional]
+	lostSave       atomic.Bool   // a last save has failed while the node was stopping
 
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
 	hasEmpty      atomic.Bool            // one has started with an empty struct that does not
