@@ -38,7 +38,7 @@ func dedicatedLaneOf(id string) (index uint32, ok bool) {
 		return callLane, !toActor
 	case "$flushed", "$durable.list", "$entity.process":
 		return callLane, true
-	case "$durable.groups", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers", "$subscribers-leave":
+	case "$durable.groups", "$durable.routes", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers", "$subscribers-leave":
 		return serviceLane, true
 	case "$client":
 		return serviceLane, rest == "hello//" || rest == "confirm///"
@@ -92,6 +92,10 @@ type receiver uint16
 func receiverOf(id string) receiver {
 	if relayed, ok := strings.CutPrefix(id, viaPrefix); ok {
 		_, id, _ = strings.Cut(relayed, "/")
+	}
+	if forwarded, ok := strings.CutPrefix(id, "$durable/"); ok {
+		_, id, _ = strings.Cut(forwarded, "/") // the hop count varies between the messages to one entity
+		return receiver(xxhash.Sum64String(id))
 	}
 	key, ordered := actor.OrderKey(id)
 	if !ordered {

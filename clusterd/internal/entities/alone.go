@@ -185,6 +185,7 @@ func (a *Alone) Emitted() []*durablepb.FeedEntry {
 func (a *Alone) Stop() {
 	a.rt.process.Renew()
 	a.rt.groups.SetPrimary(0, member.Node{}, a.run.Load(), nil)
+	a.shard.expectReturn()
 	a.shard.notify(func(n *updates) { n.changeRun(runChange{last: n.progress}) })
 }
 

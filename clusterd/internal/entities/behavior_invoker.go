@@ -102,7 +102,5 @@ func (in *invoker) evacuate() {
 	r.advance(changes[0].last) // the first unread change is this run's end
 	r.returnHeld()
 	in.backlog.drain(r.returnCall)
-	for range r.shard.calls.len() {
-		r.returnCall(r.shard.calls.pop())
-	}
+	r.shard.returnQueued()
 }

@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -17,6 +18,12 @@ type callQueue struct {
 	calls     []*call // oldest first
 	scheduled bool    // the shard actor has a callsWaiting in its mailbox, or is handling one
 	closed    bool    // the shard actor has stopped
+
+	// After a run, its calls return to the router, which holds later ones until then.
+	numbered   uint32      // the number of the last call
+	ended      bool        // no run has begun since the last one ended
+	returnsDue int         // the ended runs for which the router waits
+	overdue    *time.Timer // ends that wait if the shard actor is blocked
 
 	// A call waits from push until release, which includes its time in the shard actor's backlog.
 	pushed, released uint32
@@ -44,13 +51,26 @@ func (q *callQueue) hasRoom(k *Kind, msg any, factor int) bool {
 	return q.bounded[k]/factor < k.MaxQueue
 }
 
-// push adds a call, unless the queue is closed. If signal is true, the caller must send the shard actor a
-// callsWaiting.
-func (q *callQueue) push(m *call) (signal, ok bool) {
+// pushResult says what the caller of push must do.
+type pushResult uint8
+
+const (
+	callQueued  pushResult = iota // nothing
+	needsSignal                   // send the shard actor a callsWaiting
+	runEnded                      // return the call to the router
+	queueClosed                   // refuse the call
+)
+
+// push numbers a call, and adds it unless its run has ended or the queue is closed.
+func (q *callQueue) push(m *call) pushResult {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.closed {
-		return false, false
+	q.numbered++
+	switch m.number = q.numbered; {
+	case q.closed:
+		return queueClosed
+	case q.ended:
+		return runEnded
 	}
 	if m.kind.isBounded(m.msg) {
 		if q.bounded == nil {
@@ -60,8 +80,39 @@ func (q *callQueue) push(m *call) (signal, ok bool) {
 	}
 	q.pushed++
 	q.calls, q.newest, m.waits = append(q.calls, m), shardstate.Key{Kind: m.kind.Name, ID: m.id}, true
-	signal, q.scheduled = !q.scheduled, true
-	return signal, true
+	if q.scheduled {
+		return callQueued
+	}
+	q.scheduled = true
+	return needsSignal
+}
+
+// beginRun lets the queue take calls again.
+func (q *callQueue) beginRun() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.ended = false
+}
+
+// endRun stops the queue from taking calls. It calls overdue unless takeEnded follows in time.
+func (q *callQueue) endRun(overdue func()) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.ended = true
+	if q.returnsDue++; q.returnsDue == 1 {
+		q.overdue = time.AfterFunc(barrier.Timeout, overdue)
+	}
+}
+
+// takeEnded removes the calls of the runs that have ended since it was last called, and counts those runs.
+func (q *callQueue) takeEnded() (calls []*call, runs int) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	if q.returnsDue > 0 {
+		q.overdue.Stop()
+		calls, runs, q.calls, q.returnsDue = q.calls, q.returnsDue, nil, 0
+	}
+	return calls, runs
 }
 
 // release records that a call has stopped waiting. It is idempotent, and returns how many others wait.

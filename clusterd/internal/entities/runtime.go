@@ -13,6 +13,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
@@ -35,6 +36,8 @@ type Config struct {
 	Typed *typed.Application
 	// Poke asks the node to call Sweep on the runtime's router soon.
 	Poke func()
+	// Peers is that of the router. It is nil unless shards with behaviors move between nodes.
+	Peers func() []member.Node
 	// TypesChecked, if not nil, is called with the result of each check for missing stored types.
 	TypesChecked func(missing bool)
 
@@ -124,7 +127,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	var err error
 	rt.groups, err = router.NewGroups(router.GroupsConfig{
 		System: rt.sys, Shards: cfg.Shards, Wait: cfg.MaxWait,
-		HasKind: rt.hasKind, Poke: cfg.Poke, Refuse: rt.undeliverable,
+		HasKind: rt.hasKind, IsTyped: shardstate.IsTyped, Peers: cfg.Peers, Poke: cfg.Poke, Refuse: rt.undeliverable,
 	})
 	if err != nil {
 		return nil, err

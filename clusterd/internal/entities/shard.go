@@ -51,6 +51,7 @@ type call struct {
 	header  map[string]string
 	arrival timerqueue.Arrival
 	origin  caps.Origin // for a behavior
+	number  uint32      // its place in the callQueue
 	waits   bool        // the callQueue counts it as waiting
 }
 
@@ -88,10 +89,48 @@ func (s *shard) Take(kind, id string, msg any, since time.Time) {
 		if s.typedCalls.push(c) {
 			s.wake()
 		}
-	} else if signal, ok := s.calls.push(c); !ok {
-		s.dropStopped(c)
-	} else if signal {
+		return
+	}
+	switch s.calls.push(c) {
+	case needsSignal:
 		s.mailbox.Tell(callsWaiting{})
+	case runEnded:
+		s.requeue(c, since) // now, so that it precedes its sender's next message
+	case queueClosed:
+		s.dropStopped(c)
+	}
+}
+
+// BeginRun implements [Shard].
+func (s *shard) BeginRun(run uint64, state *shardstate.State, store Store) {
+	s.changeRun(runChange{run: run, state: state, store: store})
+	s.calls.beginRun()
+}
+
+// EndRun implements [Shard].
+func (s *shard) EndRun(last Progress) {
+	s.expectReturn()
+	s.changeRun(runChange{last: last})
+}
+
+// expectReturn keeps later calls from overtaking those of the run that ends.
+func (s *shard) expectReturn() {
+	if len(s.rt.kinds) > 0 {
+		s.rt.groups.ExpectReturn(s.index)
+		s.calls.endRun(s.returnQueued)
+	}
+}
+
+// returnQueued returns the queued calls of ended runs to the router, which then releases the later ones. The
+// other calls of those runs must have returned before. Any goroutine may call it.
+func (s *shard) returnQueued() {
+	calls, runs := s.calls.takeEnded()
+	now := time.Now()
+	for _, m := range calls {
+		s.requeue(m, now)
+	}
+	if runs > 0 {
+		s.rt.groups.Returned(s.index, runs)
 	}
 }
 
@@ -108,7 +147,7 @@ func (s *shard) requeue(m *call, lostPrimary time.Time) {
 	if lostPrimary.After(since) {
 		since = lostPrimary
 	}
-	s.rt.groups.Requeue(m.kind.Name, m.id, msg, since)
+	s.rt.groups.Requeue(m.kind.Name, m.id, msg, since, m.number)
 }
 
 // hasUnfinished reports whether the shard may still hold messages of a run that has ended.

@@ -125,9 +125,12 @@ func (sa *shardActor) applyUpdates() {
 	for _, change := range u.runChanges {
 		if change.run != 0 {
 			sa.beginRun(change.run, change.state, change.store)
-		} else if sa.run != nil {
+			continue
+		}
+		if sa.run != nil {
 			sa.endRun(change.last)
 		}
+		sa.shard.returnQueued()
 	}
 	if sa.run != nil {
 		sa.run.advance(u.progress)
@@ -141,7 +144,7 @@ func (sa *shardActor) beginRun(number uint64, state *shardstate.State, store Sto
 	sa.behaviors = newBehaviorExecutor(sa.run, standIn{sa.run, sa.turns, sa.courier})
 }
 
-// endRun discards the parts. Unfinished calls return to the router in their order of arrival.
+// endRun discards the parts. Their unfinished calls return to the router.
 func (sa *shardActor) endRun(last Progress) {
 	sa.run.advance(last)
 	sa.run.end()
@@ -150,23 +153,21 @@ func (sa *shardActor) endRun(last Progress) {
 	sa.run, sa.courier, sa.turns, sa.behaviors, sa.ended = nil, nil, nil, nil, time.Now()
 }
 
-// admitCalls takes calls to behaviors from their queue, for one time slice.
+// admitCalls takes calls to behaviors from their queue, for one time slice. Between runs it takes none,
+// because they belong to a run whose start is in the mailbox.
 func (sa *shardActor) admitCalls() {
 	defer func() { // also if a behavior calls runtime.Goexit
 		if sa.shard.calls.reschedule() {
 			sa.shard.mailbox.Tell(callsWaiting{})
 		}
 	}()
-	for slice := (timeSlice{}); slice.next(); {
-		switch m := sa.shard.calls.pop(); {
-		case m == nil:
+	for slice := (timeSlice{}); sa.run != nil && slice.next(); {
+		m := sa.shard.calls.pop()
+		if m == nil {
 			return
-		case sa.run == nil:
-			sa.shard.requeue(m, sa.ended)
-		default:
-			sa.behaviors.admit(m)
-			sa.run.flush()
 		}
+		sa.behaviors.admit(m)
+		sa.run.flush()
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 func deliverTo(t *testing.T, sa *shardActor, m any) {
 	t.Helper()
 	if c, ok := m.(*call); ok {
-		if _, ok := sa.shard.calls.push(c); !ok {
+		if sa.shard.calls.push(c) == queueClosed {
 			t.Fatal("the queue is closed")
 		}
 		m = callsWaiting{}

@@ -62,14 +62,6 @@ type runChange struct {
 	last  Progress          // the progress at the end
 }
 
-// BeginRun implements [Shard].
-func (s *signals) BeginRun(run uint64, state *shardstate.State, store Store) {
-	s.changeRun(runChange{run: run, state: state, store: store})
-}
-
-// EndRun implements [Shard].
-func (s *signals) EndRun(last Progress) { s.changeRun(runChange{last: last}) }
-
 func (s *signals) changeRun(c runChange) { s.notify(func(u *updates) { u.changeRun(c) }) }
 
 func (u *updates) changeRun(c runChange) {

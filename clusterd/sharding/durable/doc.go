@@ -49,7 +49,7 @@
 //
 // # Limits
 //
-// A message of Tell or Ask is handled at most once. While the primary changes, the messages of a
-// sender that does not wait for replies may be reordered. [Keys], [Count], [Total] and [Peek] read the
-// local replica, which may lag behind the primary.
+// A message of Tell or Ask is handled at most once. One sender's messages to an entity stay in order,
+// also when either of them moves, unless a node fails or a handler blocks its shard for over a second during a
+// move. [Keys], [Count], [Total] and [Peek] read the local replica, which may lag behind the primary.
 package durable

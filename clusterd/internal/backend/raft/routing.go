@@ -29,6 +29,9 @@ func (dr *Driver) Describe(shard int) routes.Description {
 func (dr *Driver) mergeRoutes(now time.Time, list []multiraft.Route, own bool) []multiraft.Route {
 	changed, newer := dr.routes.Merge(now, list, own)
 	for _, r := range changed {
+		if !r.HandedOver {
+			dr.groups.NoteFailover(int(r.Shard), r.Epoch)
+		}
 		dr.updateRoute(int(r.Shard))
 	}
 	if own {
@@ -63,7 +66,7 @@ func decodeRoutes(in *durablepb.Rows) []multiraft.Route {
 		if len(r.GetReplicas())+len(r.GetLearners()) > 64 {
 			continue
 		}
-		route := multiraft.Route{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners()}
+		route := multiraft.Route{Shard: r.GetShard(), Epoch: r.GetEpoch(), Index: r.GetIndex(), Replicas: r.GetReplicas(), Learners: r.GetLearners(), HandedOver: r.GetHandedOver()}
 		if !r.GetVacant() {
 			route.Primary = r.GetPrimary()
 		}
@@ -98,7 +101,7 @@ func (dr *Driver) broadcastRoutes(list []multiraft.Route) {
 	for _, r := range list {
 		out.Rows = append(out.Rows, &durablepb.Row{
 			Shard: r.Shard, Epoch: r.Epoch, Index: r.Index, Replicas: r.Replicas, Learners: r.Learners,
-			Primary: cmp.Or(r.Primary, dr.self), Vacant: r.Primary == 0,
+			Primary: cmp.Or(r.Primary, dr.self), Vacant: r.Primary == 0, HandedOver: r.HandedOver,
 		})
 	}
 	for _, m := range dr.membership.members {
@@ -137,6 +140,9 @@ func (dr *Driver) updateRoute(shard int) {
 	}
 	if p.Running() && dr.diskStalled() { // the group receives no packets, so it cannot report the end of the term
 		dr.perform(shard, p.Abort())
+	}
+	if now := time.Now(); p.Serving() && dr.machine != nil && !dr.machine.CanServe(uint32(shard), now) {
+		dr.drainRun(now, shard) // the route has overtaken the new role, and messages must not overtake the run's
 	}
 	to, target := dr.memberOf(id), id
 	switch {

@@ -36,7 +36,7 @@ var (
 	_ core.Resuming     = (*Driver)(nil)
 )
 
-// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing, cfg.Poke, cfg.Fitness,
+// Install attaches a new driver to a node. It sets cfg.Node, cfg.Timing, cfg.Poke, cfg.Peers, cfg.Fitness,
 // cfg.TypesChecked and the lifetimes of idempotency keys.
 func Install(n *clusterd.Node, cfg Config) error {
 	handle := n.ServiceHandle()
@@ -44,6 +44,12 @@ func Install(n *clusterd.Node, cfg Config) error {
 	cfg.Poke = func() { handle.Poke(ServiceName) }
 	if _, volatile := cfg.Store.(store.Volatile); !volatile {
 		cfg.KeyTTL, cfg.MinKeyTTL = entities.DiskKeyTTL, entities.CappedKeyTTL // disks have held keys of an hour too
+	}
+	if len(cfg.Kinds) > 0 {
+		cfg.Peers = func() []member.Node { return orderingPeers(n) }
+		if err := handle.PublishMeta(orderKey, "yes"); err != nil {
+			return err
+		}
 	}
 	if cfg.Host {
 		fitness, err := monitor.Install(n, cfg.Typed, isHost)

@@ -1899,7 +1899,8 @@ type Row struct {
 	Primary       uint64                 `protobuf:"fixed64,4,opt,name=primary,proto3" json:"primary,omitempty"`
 	Replicas      []uint64               `protobuf:"fixed64,5,rep,packed,name=replicas,proto3" json:"replicas,omitempty"`
 	Learners      []uint64               `protobuf:"fixed64,6,rep,packed,name=learners,proto3" json:"learners,omitempty"`
-	Vacant        bool                   `protobuf:"varint,7,opt,name=vacant,proto3" json:"vacant,omitempty"` // primary is a standby, which leads and does not serve
+	Vacant        bool                   `protobuf:"varint,7,opt,name=vacant,proto3" json:"vacant,omitempty"`                           // primary is a standby, which leads and does not serve
+	HandedOver    bool                   `protobuf:"varint,8,opt,name=handed_over,json=handedOver,proto3" json:"handed_over,omitempty"` // the epoch began with a leadership transfer
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1979,6 +1980,13 @@ func (x *Row) GetLearners() []uint64 {
 func (x *Row) GetVacant() bool {
 	if x != nil {
 		return x.Vacant
+	}
+	return false
+}
+
+func (x *Row) GetHandedOver() bool {
+	if x != nil {
+		return x.HandedOver
 	}
 	return false
 }
@@ -2457,7 +2465,7 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\x04Rows\x12)\n" +
 	"\x04rows\x18\x01 \x03(\v2\x15.pando.durable.v1.RowR\x04rows\x12+\n" +
 	"\x05newer\x18\x02 \x03(\v2\x15.pando.durable.v1.RowR\x05newer\x12'\n" +
-	"\x0freplace_leavers\x18\x03 \x01(\bR\x0ereplaceLeavers\"\xb1\x01\n" +
+	"\x0freplace_leavers\x18\x03 \x01(\bR\x0ereplaceLeavers\"\xd2\x01\n" +
 	"\x03Row\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x04R\x05epoch\x12\x14\n" +
@@ -2465,7 +2473,9 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\aprimary\x18\x04 \x01(\x06R\aprimary\x12\x1a\n" +
 	"\breplicas\x18\x05 \x03(\x06R\breplicas\x12\x1a\n" +
 	"\blearners\x18\x06 \x03(\x06R\blearners\x12\x16\n" +
-	"\x06vacant\x18\a \x01(\bR\x06vacant\"\x86\x01\n" +
+	"\x06vacant\x18\a \x01(\bR\x06vacant\x12\x1f\n" +
+	"\vhanded_over\x18\b \x01(\bR\n" +
+	"handedOver\"\x86\x01\n" +
 	"\x04Plan\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12-\n" +
 	"\x04rows\x18\x02 \x03(\v2\x19.pando.durable.v1.PlanRowR\x04rows\x12\x14\n" +

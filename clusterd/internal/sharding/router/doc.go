@@ -11,9 +11,9 @@
 //
 // # Order
 //
-// Messages of one sender to one entity stay in order, also while it moves, if its owner is [Tokens]: one
-// goroutine at a time works on a queue, and messages to the new node do not overtake those sent to the old
-// one. The sender may be an entity that moves too.
+// Messages of one sender to one entity stay in order, also while it moves: one goroutine at a time works
+// on a queue, and messages to the new node do not overtake those sent to the old one. The sender may be an
+// entity that moves too. Typed entities are exempt, because their protocol does not rely on the router for order.
 //
 // # Concurrency
 //

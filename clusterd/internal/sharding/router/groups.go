@@ -1,13 +1,17 @@
 package router
 
 import (
+	"cmp"
+	"context"
 	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -19,6 +23,8 @@ type Groups struct {
 	arrived atomic.Bool // see TakeArrived
 	stopped atomic.Bool
 
+	routes     *kindTable
+	order      shardOrder
 	attempts   attemptWindow
 	forwarding sync.WaitGroup // added to only under a slot's lock, and before stopped is set
 }
@@ -28,11 +34,21 @@ type GroupsConfig struct {
 	System  *actor.System
 	Poke    func()                 // asks for a Sweep soon
 	HasKind func(kind string) bool // reports whether the kind is durable
-	Shards  int
-	Wait    time.Duration // how long a message waits for its home
+	// IsTyped reports whether a durable kind is typed. Its protocol needs no order from the router.
+	IsTyped func(kind string) bool
+	// Peers returns the other reachable members that confirm the order of messages. If it is nil, none does.
+	Peers  func() []member.Node
+	Shards int
+	Wait   time.Duration // how long a message waits for its home
 	// Refuse is called for a message that will not be handled.
 	Refuse func(kind, id string, msg any, reason error)
 }
+
+// The entities of a shard share a Home, and therefore these two queues. No entity has such an id.
+const (
+	typedQueue    = ""
+	behaviorQueue = "\xff"
+)
 
 // Home runs the entities of a shard while this node is the primary of its group.
 type Home interface {
@@ -54,7 +70,13 @@ func NewGroups(cfg GroupsConfig) (*Groups, error) {
 	}
 	g := &Groups{Router: r, cfg: cfg}
 	r.groups = g
-	r.table.forKind(groupPrefix)
+	g.routes = r.table.forKind(groupPrefix)
+	g.order.shards = make([]orderedShard, cfg.Shards)
+	g.order.ctx, g.order.cancel = context.WithCancel(context.Background())
+	if cfg.Peers != nil {
+		r.sys.HandlePrefix(shardRequestPrefix, requestProcess{g.receiveRequest})
+		barrier.AddBuffer(r.sys, g.awaitSent)
+	}
 	r.sys.HandlePrefix(groupPrefix, ProcessFunc(g.receive))
 	return g, nil
 }
@@ -84,10 +106,8 @@ func (g *Groups) shardKey(shard int) key {
 // SetPrimary records a shard's primary and epoch, and sends it the buffered messages. The zero node
 // means unknown. home is non-nil if the primary is this node.
 func (g *Groups) SetPrimary(shard int, to member.Node, epoch uint64, home Home) {
-	k := g.shardKey(shard)
-	table := g.table.forKind(k.kind)
-	table.routes[k.slot].Store(table.newRoute(to, epoch, nil))
-	s := g.lockSlot(k)
+	g.setRoute(shard, to, epoch)
+	s := g.lockSlot(g.shardKey(shard))
 	s.state, s.home = away, home
 	if home != nil {
 		s.state = here
@@ -113,19 +133,61 @@ func (g *Groups) Primary(shard int) string {
 	return ""
 }
 
-// Requeue buffers a message that a home may not handle. Later messages may overtake it, which a
-// sender that awaits each answer cannot notice.
-func (g *Groups) Requeue(kind, id string, msg any, since time.Time) {
+// Requeue buffers a message that a home may not handle. Those for behaviors go ahead of the other buffered
+// messages, in the order of their numbers, which may wrap around.
+func (g *Groups) Requeue(kind, id string, msg any, since time.Time, number uint32) {
 	t := target{kind: kind, id: id, admitted: true}
 	k, queue := g.queueKey(t)
 	g.arrived.Store(true)
-	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since, requeued: true})
+	g.enqueue(k, queue, bufferedMessage{msg: msg, to: t, arrivedAt: since, number: number, requeued: true})
+}
+
+// ExpectReturn holds a shard's messages for behaviors until [Groups.Returned], because a run has ended and
+// will requeue earlier ones.
+func (g *Groups) ExpectReturn(shard int) {
+	s := g.lockSlot(g.shardKey(shard))
+	s.returnsDue++
+	g.drain(s.queue(behaviorQueue))
+}
+
+// Returned ends that many calls of [Groups.ExpectReturn].
+func (g *Groups) Returned(shard, runs int) {
+	s := g.lockSlot(g.shardKey(shard))
+	s.returnsDue -= int32(runs)
+	g.drainSlot(s)
+}
+
+// awaitsReturn reports whether a queue waits for [Groups.Returned]. Callers hold the lock.
+func (q *queue) awaitsReturn() bool { return q.slot.returnsDue > 0 && q.id == behaviorQueue }
+
+// sortReturned moves the messages that a home has returned to the head of its queue. Callers hold the lock.
+func (q *queue) sortReturned() {
+	if !q.slot.unsorted || q.id != behaviorQueue {
+		return
+	}
+	q.slot.unsorted = false
+	slices.SortStableFunc(q.inbound, func(a, b bufferedMessage) int {
+		switch {
+		case a.requeued == b.requeued:
+			return cmp.Compare(int32(a.number-b.number), 0)
+		case a.requeued:
+			return -1
+		}
+		return 1
+	})
+}
+
+// keepsArrivalOrder implements [Router.keepsArrivalOrder].
+func (g *Groups) keepsArrivalOrder(q *queue) bool {
+	rt := g.routes.routes[q.slot.slot].Load()
+	return q.id == typedQueue || rt != nil && rt.lastHere
 }
 
 // Stop refuses all buffered messages, and those that would be buffered later.
 func (g *Groups) Stop() {
 	g.stopped.Store(true)
 	g.forEachSlot(func(s *slot) bool { return s.kind == groupPrefix }, g.abortSlot)
+	g.order.stop()
 	g.background.Wait()
 	g.forwarding.Wait()
 }
@@ -133,6 +195,9 @@ func (g *Groups) Stop() {
 func (g *Groups) tryDeliver(s *slot, q *queue, t target, msg any) bool {
 	home := s.home
 	if q != nil || !home.MayAct() || s.homeIsFull(t, msg) {
+		return false
+	}
+	if t.hops == 0 && g.routes.routes[s.slot].Load().isClosed() && !g.cfg.IsTyped(t.kind) {
 		return false
 	}
 	s.shard.RUnlock()
@@ -145,6 +210,7 @@ func (g *Groups) stepLocal(q *queue) bool {
 	if !g.hasDeliverable(q) || !home.MayAct() {
 		return false
 	}
+	q.sortReturned()
 	list := g.takeDeliverable(q)
 	q.unlock()
 	for _, h := range list {

@@ -16,7 +16,8 @@ func TestSetPrimaryDoesNotWaitForForwarding(t *testing.T) {
 		a := newAlone(t, Options{}, 0)
 		g, err := NewGroups(GroupsConfig{
 			System: a.sys, Poke: func() {}, HasKind: func(kind string) bool { return kind == "account" }, Shards: 1, Wait: time.Minute,
-			Refuse: func(_, _ string, msg any, reason error) { t.Errorf("message %v refused: %v", msg, reason) },
+			IsTyped: func(string) bool { return false },
+			Refuse:  func(_, _ string, msg any, reason error) { t.Errorf("message %v refused: %v", msg, reason) },
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -14,6 +14,7 @@ import (
 func TestTransportKnowsIDs(t *testing.T) {
 	lanetest.Check(t, flushedID, lanetest.Calls)
 	lanetest.Check(t, openID, lanetest.Services)
+	lanetest.Check(t, shardOpenID, lanetest.Services)
 }
 
 // TestBarrierSkipsForwardedMessages checks that package remote recognizes the hop count in an entity's ID,

@@ -24,9 +24,12 @@ func (t *Tokens) AwaitSent() {
 // awaitBuffered is the first part of a barrier. It does not wait for messages to slots that this node hands off,
 // since those may be at the barrier themselves.
 func (t *Tokens) awaitBuffered(ctx context.Context) {
-	t.awaitQueues(ctx, t.pendingQueues(), func(q *queue, start time.Time) bool {
-		return q.forwardsSince(start) || len(q.local) > 0 && !q.local[0].arrivedAt.After(start) && t.awaitsRoute(q)
-	})
+	t.awaitQueues(ctx, t.pendingQueues(), t.holdsSince)
+}
+
+// holdsSince is like [queue.forwardsSince], and includes the messages that wait for a route to this node to open.
+func (r *Router) holdsSince(q *queue, start time.Time) bool {
+	return q.forwardsSince(start) || len(q.local) > 0 && !q.local[0].arrivedAt.After(start) && r.awaitsRoute(q)
 }
 
 // awaitLinks is the second part. The selected members confirm that they have this node's messages, and have
@@ -57,24 +60,30 @@ func (t *Tokens) awaitForwarded(ctx context.Context) {
 
 // awaitQueues waits until holds is false for each queue. It calls that with the lock, and with the time at which the
 // wait began. It gives up on a queue whose messages have no home, or one that makes no progress.
-func (t *Tokens) awaitQueues(ctx context.Context, list []*queue, holds func(q *queue, start time.Time) bool) {
+func (r *Router) awaitQueues(ctx context.Context, list []*queue, holds func(q *queue, start time.Time) bool) {
 	start := time.Now()
 	pollEach(ctx, list, func(q *queue) bool {
 		q.lock()
-		rt, known := t.table.home(q.slot.key)
-		waits := known && (rt.isClosed() || rt.to.Address != t.self) && holds(q, start)
+		rt, known := r.table.home(q.slot.key)
+		waits := known && (rt.isClosed() || rt.to.Address != r.self) && holds(q, start)
 		q.unlock()
-		return !waits || t.lacksRoom(rt, false) && barrier.Flush(ctx, t.sys, rt.to.Address) != nil
+		return !waits || r.lacksRoom(rt, false) && barrier.Flush(ctx, r.sys, rt.to.Address) != nil
 	})
 }
 
 // forwardsSince reports whether a queue may still have to send a message to another node that it had at start.
 // Callers hold the lock.
 func (q *queue) forwardsSince(start time.Time) bool {
-	isOld := func(list []bufferedMessage) bool {
-		return len(list) > 0 && (list[0].requeued || !list[0].arrivedAt.After(start))
-	}
-	return q.slot.state == away && (q.draining || q.parked.len() > 0 || isOld(q.inbound) || isOld(q.local))
+	return q.passesOnSince(start) || q.slot.state == away && hasOlder(q.local, start)
+}
+
+// passesOnSince is like forwardsSince, without the messages that may have to wait for their route to open.
+func (q *queue) passesOnSince(start time.Time) bool {
+	return q.slot.state == away && (q.draining || q.awaitsReturn() || q.parked.len() > 0 || hasOlder(q.inbound, start))
+}
+
+func hasOlder(list []bufferedMessage, start time.Time) bool {
+	return len(list) > 0 && (list[0].requeued || !list[0].arrivedAt.After(start))
 }
 
 // pendingQueues returns the pending queues of all kinds with tokens.

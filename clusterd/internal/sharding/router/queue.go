@@ -53,8 +53,9 @@ type bufferedMessage struct {
 	to        target
 	route     *route // the slot's route when the message arrived
 	arrivedAt time.Time
-	requeued  bool // a home has given it back
-	isTell    bool // takeAsks has already found that it is not an ask
+	number    uint32 // its place among those that a durable shard has returned
+	requeued  bool   // a home has given it back
+	isTell    bool   // takeAsks has already found that it is not an ask
 }
 
 // isControl reports whether msg is the router's own, although it is addressed to an entity.
@@ -89,7 +90,7 @@ func (q *queue) isSteady() bool {
 // hold the lock.
 func (r *Router) updateQueue(q *queue) {
 	empty := q.entity == nil && len(q.inbound)+len(q.local) == 0 && q.restored == nil &&
-		q.alwaysRuns == nil && !q.draining && q.parked == nil
+		q.alwaysRuns == nil && !q.draining && q.parked == nil && !q.awaitsReturn()
 	if empty {
 		delete(q.slot.queues, q.id)
 	}
@@ -141,7 +142,7 @@ func (r *Router) addRequeued(s *slot, n int32) {
 // hasDeliverable reports whether the queue has a message that does not wait for its route. Callers hold the
 // lock.
 func (r *Router) hasDeliverable(q *queue) bool {
-	return len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsRoute(q)
+	return !q.awaitsReturn() && (len(q.inbound) > 0 || len(q.local) > 0 && !r.awaitsRoute(q))
 }
 
 // takeDeliverable removes and returns the messages that do not wait for their route. Callers hold the lock.
@@ -182,10 +183,11 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 		h.to.admitted = h.to.admitted || q.isBounded()
 		r.addBuffered(q.slot, 1)
 		list := &q.inbound
-		if h.to.hops == 0 && (len(q.local) > 0 || !r.keepsArrivalOrder(q)) {
+		if h.to.hops == 0 && !h.requeued && (len(q.local) > 0 || !r.keepsArrivalOrder(q)) {
 			list = &q.local
 		}
 		*list = append(*list, h)
+		q.slot.unsorted = q.slot.unsorted || h.requeued && q.id == behaviorQueue
 	}
 	r.drain(q)
 	return reason
@@ -194,6 +196,9 @@ func (r *Router) tryEnqueue(k key, id string, h bufferedMessage) error {
 // keepsArrivalOrder reports whether local messages may join those from other nodes, so that their sender
 // cannot overtake them from there. Callers hold the lock.
 func (r *Router) keepsArrivalOrder(q *queue) bool {
+	if q.slot.kind == groupPrefix {
+		return r.groups.keepsArrivalOrder(q)
+	}
 	return q.slot.host != nil && q.slot.state != away && !r.awaitsRoute(q)
 }
 
@@ -263,7 +268,7 @@ func (r *Router) step(q *queue) bool {
 	s := q.slot
 	rt, known := r.table.home(s.key)
 	elsewhere := known && rt.to.Address != r.self && s.state == away && q.entity == nil
-	if len(q.local) > 0 && rt.isClosed() {
+	if len(q.local) > 0 && rt.isClosed() && s.kind != groupPrefix {
 		r.tokens.startOpening(s.kind, rt)
 	}
 	switch {
@@ -295,6 +300,7 @@ func (r *Router) step(q *queue) bool {
 // regardless, so that a sender that is faster than the link cannot keep the buffer full forever. That does not
 // happen while a mailbox is moving; see [Router.waitingSince].
 func (r *Router) forwardBuffered(q *queue, rt *route) bool {
+	q.sortReturned()
 	fresh := func(h bufferedMessage) bool { return h.route == rt && time.Since(h.arrivedAt) < sweepInterval }
 	if len(q.inbound) > 0 && q.inbound[0].to.hops >= maxHops && fresh(q.inbound[0]) {
 		return false

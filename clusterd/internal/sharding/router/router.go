@@ -136,14 +136,15 @@ func (r *Router) key(kind string, slot uint16) key {
 	return key{kind, slot}
 }
 
-// queueKey returns the slot and the queue in which an entity's messages are buffered. All entities of a
-// durable shard share one queue, since they share a Home.
+// queueKey returns the slot and the queue in which an entity's messages are buffered.
 func (r *Router) queueKey(t target) (k key, queue string) {
-	k = r.key(t.kind, slots.Of(t.id))
-	if k.kind != groupPrefix {
-		queue = t.id
+	switch k = r.key(t.kind, slots.Of(t.id)); {
+	case k.kind != groupPrefix:
+		return k, t.id
+	case r.groups.cfg.IsTyped(t.kind):
+		return k, typedQueue
 	}
-	return k, queue
+	return k, behaviorQueue
 }
 
 // owner returns the owner of a slot.
@@ -226,7 +227,7 @@ func (r *Router) deliverOrLocate(k key, id string, t target, msg any) (_ *route,
 	sh.RUnlock()
 	r.checkEpoch(t, k, msg)
 	rt, known := r.table.home(k)
-	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !rt.isClosed()) {
+	if direct && known && t.hops < maxHops && rt.to.Address != r.self && (t.hops > 0 || !rt.isClosed() || id == typedQueue) {
 		return rt, false
 	}
 	return nil, false

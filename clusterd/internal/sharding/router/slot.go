@@ -47,6 +47,8 @@ type slot struct {
 	release      *release             // nil unless it is to move once its entities have stopped
 	openOn       map[string]bool      // by a member's address; see [Tokens.confirmOpen]
 	movingAt     time.Time            // when it was last found in a move; zero once it buffers nothing
+	returnsDue   int32                // the ended runs of a durable shard whose messages have not returned yet
+	unsorted     bool                 // see [queue.sortReturned]
 	mayBeClosed  bool                 // its route, which leads here, may be closed
 }
 

@@ -19,9 +19,11 @@ type route struct {
 	epoch  uint64
 	node   *pa.PID     // the PID form of to, for [actor.System.SetAskTarget]
 	table  *kindTable  // the table that has the route
-	link   *link       // nil for a durable shard
+	link   *link       // records the messages that need a confirmation
 	closed *closure    // nil if this node's own messages may take the route
 	used   atomic.Bool // something was sent this way
+
+	lastHere bool // the route is open, and this node is the last known primary of its durable shard
 }
 
 // closure is what a closed route waits for; see [Tokens.open].

@@ -144,6 +144,18 @@ func (m *Machine) handleBarrierPassed(in BarrierPassed) error {
 	return err
 }
 
+func (m *Machine) handleBarrierRefused(in BarrierRefused) error {
+	g, err := m.group(in.Shard)
+	switch {
+	case err != nil || !g.isPrimary() || !g.transfer.barrierRequested || g.transfer.timeoutNowSent:
+	case g.blockedByDisk():
+		return m.handleBarrierPassed(BarrierPassed(in))
+	default:
+		g.transfer = leadTransfer{retryAt: m.now.Add(m.cfg.Timing.TransferTimeout)}
+	}
+	return err
+}
+
 // pickTransferee returns the member that should take over now, or 0. Normally that is the plan's
 // primary. A leader that is leaving the group or the cluster waits a while for it, since its replica is
 // often new and the shard would otherwise move twice. After that any planned member will do.

@@ -67,3 +67,18 @@ func TestTransferWaitsForASlowBarrier(t *testing.T) {
 	tr.settle()
 	tr.wantPrimary(0, 2)
 }
+
+func TestRefusedBarrierPostponesATransfer(t *testing.T) {
+	tr := newGroupOfThree(t, Timing{BarrierTimeout: time.Minute})
+	timing := tr.node(1).m.cfg.Timing
+	tr.planPrimary(2)
+	tr.run(timing.Heartbeat)
+	tr.wantProposal("at the barrier", ErrMoving)
+	tr.step(1, BarrierRefused{})
+	tr.wantProposal("after the refusal", nil)
+	tr.run(timing.TransferTimeout + 2*timing.Heartbeat)
+	tr.wantPrimary(0, 1)
+	tr.step(1, BarrierPassed{})
+	tr.settle()
+	tr.wantPrimary(0, 2)
+}
