@@ -50,7 +50,8 @@
 // Transport.QueueBytes, until the earlier ones have arrived. That usually takes a few round trips.
 // Its subscribers miss nothing either. A gateway that makes no progress for 2 s meanwhile counts as silent.
 // Once the gateway has handed off its entities, it stays until the client has the replies to its asks, for up to
-// 45% of its LeaveTimeout, or less if the leave would fail otherwise.
+// 45% of its LeaveTimeout, or less if the leave would fail otherwise. A reply can return only through that gateway,
+// so the remaining asks, such as long polls, then fail with [actor.ErrNodeRemoved], and can be repeated immediately.
 // The last gateway of a cluster does not wait.
 //
 // A client also switches if the gateway loses its quorum or is silent for a second. Messages in flight
