@@ -23,7 +23,8 @@ func (in *invoker) newBehavior(e *liveEntity) {
 	e.started, e.snapshotAt = false, 0
 	in.callOnGoroutine(&userCode{&e.entity}, func() { e.fault = e.construct(rt) }, func(reason any) { e.fault = fmt.Errorf("panic: %v", reason) })
 	if e.fault != nil {
-		rt.log.Error("entity cannot start", "kind", e.key.Kind, "id", e.key.ID, "error", e.fault)
+		rt.log.Error("entity cannot start", "kind", e.key.Kind, "id", e.key.ID, "error", e.fault,
+			"remedy", "fix its constructor, or the decoding of its state, which is kept")
 		e.fault = fmt.Errorf("%w: %w", ErrNotDone, e.fault)
 	}
 }

@@ -165,7 +165,8 @@ func (rt *Runtime) spawnedShards(yield func(*shard) bool) {
 func (rt *Runtime) Monitor(now time.Time) {
 	for s := range rt.spawnedShards {
 		if e := s.watchdog.check(now); e != nil {
-			rt.log.Warn("entity is blocking its shard", "kind", e.key.Kind, "id", e.key.ID, "shard", s.index)
+			rt.log.Warn("entity is blocking its shard", "kind", e.key.Kind, "id", e.key.ID, "shard", s.index,
+				"remedy", "move its blocking calls to another actor; pandoctl move serves the shard elsewhere")
 			if !s.peek().serving {
 				s.watchdog.loan.evacuate()
 			}

@@ -158,6 +158,7 @@ func (dr *Driver) Abort() {
 func (dr *Driver) Stop(ctx context.Context) {
 	dr.rt.Stop()
 	if err := dr.stop(ctx, dr.started); err != nil {
-		dr.log.Error("store did not close", "error", err)
+		dr.log.Error("store did not close", "error", err,
+			"remedy", "check the disk; no acknowledged write is lost")
 	}
 }
