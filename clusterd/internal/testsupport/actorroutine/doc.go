@@ -1,7 +1,7 @@
 // Package actorroutine runs a game of actors, in-memory entities, topics and clients through routine
 // changes of a cluster, and audits its messages, states and replies. It has only tests:
 //
-//	go test ./clusterd/internal/testsupport/actorroutine -seeds 100
+//	go test ./clusterd/internal/testsupport/actorroutine -run TestRoutine -seeds 100
 //
 // It takes the same flags as package banktest, and runs in virtual time.
 //
@@ -26,4 +26,12 @@
 // failed node, a stopped receiver, or a leave that reports its loss. Add no other.
 //
 // To extend the test, add an entry to operations or delays, or use the feature in player.takeTurn.
+//
+// # Saved entities
+//
+// The game is TestRoutine. TestSavedRoutine has a program, an audit and seeds of its own. It runs saved entities
+// through a crash, a pause, a network partition, an outage of the store, a deploy that adds a field, a restart
+// of all nodes, and a backup with a restore. Its audit has the history of each entity, and compares every state
+// that starts or is read from the store with that. The long run also plays it on PostgreSQL. To extend it, add
+// an entry to savedOperations.
 package actorroutine
