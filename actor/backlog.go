@@ -44,7 +44,8 @@ func (b *backlog) sample() {
 		b.baseline = max(b.baseline, n)
 	case n >= 2*b.baseline:
 		b.baseline = n
-		c.sys.throttled.Warn("actor mailbox keeps growing", append(c.mailboxAttrs(), "messages", n)...)
+		c.sys.throttled.Warn("actor mailbox keeps growing", append(c.mailboxAttrs(), "messages", n,
+			"remedy", "use a pool, slow the senders down, or bound the mailbox")...)
 	}
 	time.AfterFunc(backlogInterval, b.sample)
 }
@@ -53,7 +54,8 @@ func (b *backlog) sample() {
 // much less than a line that the throttled log discards.
 func (c *core) warnOfDrops() {
 	if _, warned := c.sys.dropping.LoadOrStore(c, nil); !warned {
-		c.sys.throttled.Warn("actor mailbox drops messages", c.mailboxAttrs()...)
+		c.sys.throttled.Warn("actor mailbox drops messages", append(c.mailboxAttrs(),
+			"remedy", "unless you intend to shed load, slow the senders down, raise the bound of the mailbox, or give the process more memory if it is near its limit")...)
 		time.AfterFunc(throttle.Window, func() { c.sys.dropping.Delete(c) })
 	}
 }

@@ -109,7 +109,8 @@ func (c *Context[M]) Watch(who Addressable) {
 			cell.replayStash()
 		})
 	case pid.Address == EntityAddress:
-		c.System().throttled.Warn("an entity cannot be watched", "actor", c.Self().String(), "ref", c.System().format(pid))
+		c.System().throttled.Warn("an entity cannot be watched", "actor", c.Self().String(), "ref", c.System().format(pid),
+			"remedy", "remove the watch; the next message starts a stopped entity again")
 	default:
 		c.cell.core.watch(pid)
 	}

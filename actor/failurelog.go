@@ -27,7 +27,8 @@ func (c *core) logFailure(f Fault) {
 	x.failureCounts[kind]++
 	switch n := x.failureCounts[kind]; {
 	case n == 1:
-		c.logError("actor failed", f.Err, "message", kind.message)
+		c.logError("actor failed", f.Err, "message", kind.message,
+			"remedy", "fix the handler; to reject a request, call Context.Fail instead of returning an error")
 	case kind.code != "":
 		c.sys.throttled.Warn("actor keeps failing", c.logAttrs("message", kind.message, "err", f.Err, "times", n, "code", kind.code)...)
 	case n&(n-1) == 0:

@@ -274,7 +274,8 @@ func (s *System) send(pid *pa.PID, msg any) {
 	}
 	defer func() {
 		if r := recover(); r != nil { // protoactor calls subscribers of dead letters on this goroutine
-			s.throttled.Error("panic while sending a message", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()))
+			s.throttled.Error("panic while sending a message", "to", s.format(pid), "panic", fmt.Sprint(r), "stack", string(debug.Stack()),
+				"remedy", "fix the codec or dead-letter subscriber in the stack")
 		}
 	}()
 	s.proto.Root.Send(pid, msg)

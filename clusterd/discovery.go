@@ -118,7 +118,8 @@ func (n *Node) startDiscovery() {
 			n.inbox.Put(seedjoin.Seeds{Addresses: l.Addresses, Unsettled: !l.Stable}, 0)
 		})
 		if ctx.Err() == nil {
-			n.log.Error("discovery stopped", "error", err)
+			n.log.Error("discovery stopped", "error", err,
+				"remedy", "restart the node, which no longer looks for others")
 		}
 	}()
 }

@@ -54,7 +54,8 @@ func (n *Node) checkFence(now, clock time.Time) {
 	if valid := n.core.Lease().Valid(clock); valid != n.leaseValid {
 		switch {
 		case !valid && !n.draining:
-			n.log.Warn("lost contact with a quorum; pausing entities")
+			n.log.Warn("lost contact with a quorum; pausing entities",
+				"remedy", "they resume once the quorum is back; check the network, and run pandoctl status")
 			n.fenceLogged = true
 		case valid && n.fenceLogged:
 			n.log.Info("regained contact with a quorum; resuming entities")

@@ -51,7 +51,8 @@ func (n *Node) rejoin() bool {
 		n.leftGracefully = true
 		return false
 	case err != nil:
-		n.log.Error("cannot rejoin the cluster; stopping", "error", err)
+		n.log.Error("cannot rejoin the cluster; stopping", "error", err,
+			"remedy", "restart the process")
 		n.fail(fmt.Errorf("%w: %w", ErrRemoved, err))
 		return false
 	}

@@ -79,7 +79,8 @@ func (n *Node) handleDataReport(k dataReport) {
 	}
 	n.stores = stores
 	if err := n.stepCore(core.SetStores{Stores: stores, Info: n.info()}); err != nil {
-		n.log.Warn("cannot announce this node's data sets", "error", err)
+		n.log.Warn("cannot announce this node's data sets", "error", err,
+			"remedy", "if this repeats, restart the node")
 	}
 }
 
@@ -112,7 +113,8 @@ func (n *Node) info() member.Info {
 		if size := metaSize(with); size <= optionalMetaLimit {
 			cfg.Meta = with
 		} else { // the service's own checks remain
-			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", optionalMetaLimit)
+			n.log.Warn("cannot announce this node's data sets because Meta is full", "bytes", size, "limit", optionalMetaLimit,
+				"remedy", "make clusterd.Config.Meta smaller; until then, other nodes cannot check this node's data")
 		}
 	}
 	for _, a := range n.attached {
@@ -135,7 +137,8 @@ func (n *Node) withOptionalPair(meta map[string]string, p member.Pair) map[strin
 	with := map[string]string{p.Key: p.Value}
 	maps.Copy(with, meta)
 	if size := metaSize(with); size > optionalMetaLimit {
-		n.log.Warn("cannot announce this node's database role or program because Meta is full", "key", p.Key, "bytes", size, "limit", optionalMetaLimit)
+		n.log.Warn("cannot announce this node's database role or program because Meta is full", "key", p.Key, "bytes", size, "limit", optionalMetaLimit,
+			"remedy", "make clusterd.Config.Meta smaller; until then, other nodes cannot check this node's kinds or version")
 		return meta
 	}
 	return with

@@ -37,7 +37,8 @@ func (r *Remote) acceptLoop() {
 				return
 			}
 			wait = min(max(2*wait, 5*time.Millisecond), time.Second)
-			r.log.Warn("cannot accept connections", "reason", err)
+			r.log.Warn("cannot accept connections", "reason", err,
+				"remedy", "if the process is out of file descriptors, raise its limit on open files")
 			select {
 			case <-time.After(wait):
 			case <-r.closeStarted:

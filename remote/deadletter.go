@@ -268,5 +268,6 @@ func (p *peer) warnOverflow(id string) {
 		return
 	}
 	fullest := slices.MaxFunc(p.users, func(a, b *userQueue) int { return cmp.Compare(a.held().total(), b.held().total()) })
-	p.r.log.Warn("send queue is full; dropping messages", "to", p.address, "lane", fullest.l.name(), "receiver", id, "limit", p.quota.limit)
+	p.r.log.Warn("send queue is full; dropping messages", "to", p.address, "lane", fullest.l.name(), "receiver", id, "limit", p.quota.limit,
+		"remedy", "check the link and the peer, and use Send or Ask instead of Tell; a higher QueueBytes helps only with bursts")
 }

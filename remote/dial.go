@@ -27,7 +27,8 @@ type attempt struct {
 func (p *peer) connect(ctx context.Context, l *lane) (*outbound, error) {
 	c, err := p.open(ctx, l)
 	if _, answered := errors.AsType[*wrongNodeError](err); answered {
-		p.r.log.Warn("address leads to another node", "to", p.address, "reason", err)
+		p.r.log.Warn("address leads to another node", "to", p.address, "reason", err,
+			"remedy", "correct the DNS record of that name; nothing is sent there until then")
 	}
 	if !refusedWith(err, CodeProtocol) { // logged as a malformed frame
 		p.r.warnRefused(err, "outbound connection refused", "to", p.address)
@@ -78,7 +79,8 @@ func (p *peer) dial(ctx context.Context, limit time.Duration, dial tcp.DialFunc)
 	case tcp.IsNobody(err):
 		return attempt{err: fmt.Errorf("%w: %s", ErrNobody, p.address)}
 	case errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE):
-		p.r.log.Warn("cannot open connections", "reason", err)
+		p.r.log.Warn("cannot open connections", "reason", err,
+			"remedy", "if the process is out of file descriptors, raise its limit on open files")
 	}
 	return attempt{err: fmt.Errorf("remote: dial %s: %w", p.address, err)}
 }

@@ -137,7 +137,8 @@ func (h *hostname) dial(ctx context.Context, dial tcp.DialFunc) attempt {
 		h.slow.Store(false)
 	}
 	if report {
-		p.r.log.Warn("cannot resolve address", "to", p.address, "error", failure)
+		p.r.log.Warn("cannot resolve address", "to", p.address, "error", failure,
+			"remedy", "correct the name or repair DNS; a machine may have no record until it is running")
 	}
 	if recovered {
 		p.r.log.Info("address resolves again", "to", p.address)

@@ -67,7 +67,7 @@ func (l *logged) String() string {
 // log makes a node log into l, from Info on.
 func (l *logged) config(c *Config) { c.Logger = slog.New(slog.NewTextHandler(l, nil)) }
 
-// TestUnauthorizedPeersAreRefused: docs/operations/troubleshooting.md has this table for operators.
+// TestUnauthorizedPeersAreRefused also checks that both sides log the reason.
 func TestUnauthorizedPeersAreRefused(t *testing.T) {
 	ca, other := newAuthority(t), newAuthority(t)
 	secured := func(a *authority, hosts ...string) func(*Config) {
@@ -146,6 +146,9 @@ func TestUnauthorizedPeersAreRefused(t *testing.T) {
 				}
 				if !here.has("code="+tt.code, tt.here) {
 					t.Errorf("the node's operator reads %s, want code=%s and %q", &here, tt.code, tt.here)
+				}
+				if tt.code != CodeUID && !(here.has("remedy=") && there.has("remedy=")) {
+					t.Errorf("got the logs %s and %s, want a remedy in both", &here, &there)
 				}
 				if code := tt.code; !there.has("code="+code, tt.there) && !there.has("code="+CodeTLS, tt.there) {
 					t.Errorf("the stranger's operator reads %s, want code=%s and %q", &there, code, tt.there)

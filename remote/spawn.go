@@ -114,7 +114,8 @@ func (c *inbound) handleSpawn(body []byte) error {
 	c.ack.countPost()
 	if a := c.r.checkSpawnName(m.Name); a != nil {
 		c.r.count.notExposed.Add(1)
-		c.r.warn(a.Code, "spawn refused", "from", c.p.address, "kind", m.Kind, "name", m.Name)
+		c.r.warn(a.Code, "spawn refused", "from", c.p.address, "kind", m.Kind, "name", m.Name,
+			"remedy", "use a valid name that this node lists in Expose")
 		return c.sendSpawned(m.Id, a)
 	}
 	if !c.p.acquireSpawnToken() {
@@ -177,7 +178,8 @@ func (c *inbound) runSpawn(m *remotepb.Spawn) {
 		c.sendSpawned(m.Id, a) // a failure means that the connection is broken, which the peer notices
 		return
 	case <-time.After(c.r.cfg.SpawnTimeout):
-		c.r.warn(FailureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind)
+		c.r.warn(FailureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind,
+			"remedy", "move slow work from the constructor to the first message")
 		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
 	case <-c.r.closeStarted: // the peer notices that the connection closes
 	}

@@ -173,7 +173,8 @@ func (q *userQueue) handleAck(a *remotepb.Ack) error {
 	q.mu.Unlock()
 	q.wakeLaneIf(wake)
 	if growing {
-		q.l.p.r.log.Warn("send queue keeps growing", "to", q.l.p.address, "lane", q.l.name())
+		q.l.p.r.log.Warn("send queue keeps growing", "to", q.l.p.address, "lane", q.l.name(),
+			"remedy", "check the link and the peer, and use Send or Ask instead of Tell; a higher QueueBytes helps only with bursts")
 	}
 	return nil
 }

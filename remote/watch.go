@@ -316,7 +316,8 @@ func (p *peer) handleSystem(c *inbound, m *remotepb.System) error {
 func (p *peer) handleWatch(c *inbound, m *remotepb.System) {
 	added, full := p.addWatcher(c, watchKey{m.Other, m.Target}, m.Watch)
 	if full {
-		p.r.log.Error("watch refused: limit reached", "from", p.address, "limit", p.r.cfg.MaxWatches)
+		p.r.log.Error("watch refused: limit reached", "from", p.address, "limit", p.r.cfg.MaxWatches,
+			"remedy", "raise remote.Config.MaxWatches, or watch fewer actors")
 		p.rejectSystem(m, actor.ErrMailboxFull)
 	}
 	if added {

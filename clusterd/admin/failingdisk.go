@@ -46,13 +46,15 @@ func (h *Handler) leaveIfDiskFails() {
 func (h *Handler) mayLeave() bool {
 	err := h.awaitSafeToStop(context.Background(), h.node.Self().Address, time.Now())
 	if err != nil {
-		h.log.Warn("disk keeps failing, but this node cannot leave yet", "why", err)
+		h.log.Warn("disk keeps failing, but this node cannot leave yet", "why", err,
+			"remedy", "leave the node running, and resolve the reason")
 	}
 	return err == nil
 }
 
 func (h *Handler) leaveAfterFailure(cause error) {
-	h.log.Error("disk keeps failing; leaving the cluster", "error", cause)
+	h.log.Error("disk keeps failing; leaving the cluster", "error", cause,
+		"remedy", "repair the disk, or see docs/operations/troubleshooting.md#replacing-a-directory")
 	failure := fmt.Errorf("clusterd: left the cluster because the disk keeps failing: %w", cause)
 	ctx, cancel := context.WithTimeout(core.WithFailure(context.Background(), failure), leavetime.Of(h.node.System()).Timeout())
 	defer cancel()

@@ -196,7 +196,8 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		name := strings.TrimPrefix(path, "/")
 		log := h.node.System().Log().With("command", name, "from", r.RemoteAddr, "effect", text) // never throttled
 		if err = do(ctx); err != nil {
-			log.Warn("admin command did not complete", "error", err)
+			log.Warn("admin command did not complete", "error", err,
+				"remedy", "it may still take effect, so check the result before you repeat it")
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			return nil, fmt.Errorf("the command did not finish within %v and may still take effect: %w", commandTimeout, err)
@@ -234,7 +235,8 @@ func (h *Handler) checkToken(r *http.Request) error {
 		return refuse(http.StatusForbidden, "%s does not accept commands: its program does not set admin.Config.Token, which the sample servers read from $PANDO_TOKEN", h.node.System().Address())
 	}
 	if subtle.ConstantTimeCompare([]byte(bearerToken(r)), []byte(h.cfg.Token)) != 1 {
-		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr)
+		h.log.Warn("admin command refused: invalid token", "from", r.RemoteAddr,
+			"remedy", "give pandoctl the node's token in PANDO_TOKEN or with -token-file")
 		return refuse(http.StatusUnauthorized, "commands require this node's token: Authorization: Bearer TOKEN")
 	}
 	return nil

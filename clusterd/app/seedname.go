@@ -63,7 +63,8 @@ func (s *seedName) watch(ctx context.Context, n *clusterd.Node) {
 		}
 		actual := s.findOtherSeed(ctx, own)
 		if s.actual.Swap(actual) == nil && actual != nil {
-			n.System().Log().Warn("this machine now has the name of another seed", "seed", *actual)
+			n.System().Log().Warn("this machine now has the name of another seed", "seed", *actual,
+				"remedy", "see docs/operations/troubleshooting.md#a-name-does-not-resolve")
 		}
 		if joined = joined || n.Self().Status != 0; actual != nil && !joined {
 			s.stopped.Store(true)

@@ -48,7 +48,11 @@ func (j journal) Handle(_ context.Context, r slog.Record) error {
 		line += " " + a.String()
 	}
 	r.Attrs(func(a slog.Attr) bool {
-		if a.Key != "uid" {
+		switch a.Key {
+		case "uid":
+		case "remedy":
+			line += " remedy"
+		default:
 			line += " " + a.String()
 		}
 		return true
@@ -87,9 +91,9 @@ var Total = durable.NewKind("total", func(string) durable.Behavior[*wrapperspb.I
 func TestClusterLogsOnlyExpectedWarnings(t *testing.T) {
 	longtest.Only(t)
 	gone := func(by, member int) string {
-		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable", by, member)
+		return fmt.Sprintf("WARN member removed without leaving node=n%d:1 member=n%d:1 status=removed cause=unreachable remedy", by, member)
 	}
-	const pauses = "WARN lost contact with a quorum; pausing entities node=n%d:1"
+	const pauses = "WARN lost contact with a quorum; pausing entities node=n%d:1 remedy"
 	const waits = `WARN waiting node=n%d:1 for=n3:1, n4:1, n5:1 why=this node cannot reach a quorum of its cluster and makes no decisions until it can`
 	const back = "WARN removed from the cluster; rejoining under a new UID node=n%d:1 cause=unreachable"
 	for _, tt := range []struct {

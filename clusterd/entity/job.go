@@ -103,7 +103,8 @@ func (table jobTable) tick(c *Context[None], _ None) error {
 
 func jobDone(c *Context[None], planned time.Time, _ None, err error) error {
 	if err != nil {
-		c.current().turn.System.Log().Error("job failed", "job", c.ID, "planned", planned, "error", throttle.Shorten(err.Error()))
+		c.current().turn.System.Log().Error("job failed", "job", c.ID, "planned", planned, "error", throttle.Shorten(err.Error()),
+			"remedy", "fix the cause; this run is not repeated, and later runs are not affected")
 	}
 	return nil
 }

@@ -50,8 +50,7 @@ func OnEvent[C context.Context, E, S any](event Event[E, S], f func(C, Record[E]
 // entity. A state may already reflect events that the projection has yet to receive.
 //
 // A plain deletion may be skipped too, if the id is used again. A purge is not: after [Kind.Purge] or a
-// deletion with [PurgeOnDelete], f gets nil before the next state, even if the entity had no state. See
-// docs/reference/limits.md for a projection that is thousands of purges behind.
+// deletion with [PurgeOnDelete], f gets nil before the next state, even if the entity had no state.
 func OnState[C context.Context, S any](k *Kind[S], f func(C, Record[*S]) error) Source[C] {
 	if f == nil || k == nil {
 		return Source[C]{}

@@ -45,7 +45,8 @@ func (l lookup) Get(id *cluster.ClusterIdentity) *pa.PID {
 	}
 	pid, err := askOwner(s, id)
 	if err != nil {
-		s.log.Warn("cannot activate grain", "kind", id.Kind, "id", ownerID(id.Identity), "error", err)
+		s.log.Warn("cannot activate grain", "kind", id.Kind, "id", ownerID(id.Identity), "error", err,
+			"remedy", "check that the cluster has a quorum, and that a member hosts the kind")
 		return nil
 	}
 	s.evictor.watch(pid)

@@ -85,7 +85,8 @@ func (s *service) watchShutdown() {
 		case <-tick:
 		case <-s.node.Done():
 			if err := s.node.Err(); err != nil {
-				s.log.Error("grains are unavailable until this process restarts", "error", err)
+				s.log.Error("grains are unavailable until this process restarts", "error", err,
+					"remedy", "make the process exit when Node.Done is closed")
 			}
 			return
 		}
@@ -102,7 +103,8 @@ func (s *service) awaitJoin() error {
 	defer cancel()
 	err := s.node.Ready(ctx)
 	if _, waiting := errors.AsType[*clusterd.WaitingError](err); waiting {
-		s.log.Warn("grains are unavailable until this node has joined", "error", err)
+		s.log.Warn("grains are unavailable until this node has joined", "error", err,
+			"remedy", "check that the seeds are running")
 		return nil
 	}
 	if err == nil {

@@ -120,10 +120,12 @@ func (f *fanOut) push(topic string, d delivery) bool {
 	d.size = deliveryBytes + topics.SizeOf(pa.UnwrapEnvelopeMessage(d.message))
 	grownTo, err := f.enqueue(topic, d)
 	if grownTo > 0 {
-		f.log.Warn("queue of a topic keeps growing", "topic", topic, "messages", grownTo)
+		f.log.Warn("queue of a topic keeps growing", "topic", topic, "messages", grownTo,
+			"remedy", "publish less, or spread the subscribers over more nodes")
 	}
 	if err == actor.ErrMailboxFull {
-		f.log.Warn("queue of a topic is full; dropping publications", "topic", topic)
+		f.log.Warn("queue of a topic is full; dropping publications", "topic", topic,
+			"remedy", "publish less, or spread the subscribers over more nodes")
 	}
 	if err != nil {
 		f.deadLetter(topic, d.message, err)

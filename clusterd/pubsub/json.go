@@ -87,7 +87,8 @@ func (h *mediator) admit(to *pa.PID, b *backlog, d topics.Decoder, name string, 
 }
 
 func (h *mediator) dropForSlow(to *pa.PID, name string, m any) {
-	h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id)
+	h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id,
+		"remedy", "make it faster, or share its work in a group")
 	h.sys.DeadLetter(to, nil, m, errSlowSubscriber)
 }
 

@@ -49,12 +49,14 @@ func read[V any](d *decodeCache, t *tables.Tables, e *gossipstore.Entry) (v V, e
 func decodeEntry[V any](t *tables.Tables, e *gossipstore.Entry) (V, error) {
 	v, err := decode[V](e.Payload())
 	if err != nil {
-		t.Log.Warn("cannot decode replicated value", "table", e.Table, "key", e.Key, "error", err)
+		t.Log.Warn("cannot decode replicated value", "table", e.Table, "key", e.Key, "error", err,
+			"remedy", "use one type on all nodes, and write the key again")
 		var zero V
 		return zero, fmt.Errorf("%w: key %q of %s: %w", ErrDecode, e.Key, e.Table, err)
 	}
 	if err := bindRefs(t, &v); err != nil { // the rest of the value stays readable, as after a restore into another cluster
-		t.Log.Warn("stored ref is unusable in this cluster", "table", e.Table, "key", e.Key, "error", err)
+		t.Log.Warn("stored ref is unusable in this cluster", "table", e.Table, "key", e.Key, "error", err,
+			"remedy", "it belongs to a cluster with another name, and acts like the zero ref, as do the later refs of its value; store them again")
 	}
 	return v, nil
 }

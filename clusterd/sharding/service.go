@@ -115,7 +115,8 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
 	for kind, role := range s.roles { // order: only of the log
 		if !v.Shutdown && !slices.ContainsFunc(in.Members, func(m placement.Member) bool { return slices.Contains(m.Kinds, kind) }) {
-			s.log.Warn("no member hosts a kind", "kind", kind, "role", role)
+			s.log.Warn("no member hosts a kind", "kind", kind, "role", role,
+				"remedy", "start a node that has the kind, and its role in Roles")
 		}
 	}
 }
@@ -232,7 +233,8 @@ func (s *service) Removed(ctx context.Context) error {
 func (s *service) Stop(ctx context.Context) {
 	s.last.end()
 	if err := s.tokens.Stop(ctx); err != nil {
-		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err)
+		s.log.Warn("entities did not stop in time", "entities", s.tokens.Running.Load(), "error", err,
+			"remedy", "give the blocking calls of handlers a timeout, or run them with actor.Go")
 	}
 	s.closed.discard()
 	if s.stopsGracefully.Load() && !s.shutdown {

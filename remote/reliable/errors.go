@@ -4,7 +4,7 @@ import "errors"
 
 var (
 	// ErrFull is returned by TrySend while Config.Buffer messages are unconfirmed. Send waits instead.
-	ErrFull = errors.New("reliable: as many messages are unconfirmed as the buffer holds")
+	ErrFull = errors.New("reliable: the buffer of unconfirmed messages is full")
 	// ErrClosed means that the producer or its actor system has been closed.
 	ErrClosed = errors.New("reliable: the producer is closed")
 	// ErrTooLarge means that a message exceeds Config.MaxMessage.

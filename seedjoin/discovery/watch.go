@@ -152,7 +152,8 @@ func (w *watcher) discover(ctx context.Context) (_ []string, err error) {
 	}
 	normalized, dropped, err := normalize(list)
 	if dropped > 0 {
-		w.cfg.Logger.Warn("discovery found too many contact points; ignoring the excess", "used", len(normalized), "dropped", dropped)
+		w.cfg.Logger.Warn("discovery found too many contact points; ignoring the excess", "used", len(normalized), "dropped", dropped,
+			"remedy", "narrow the DNS name or selector to at most 64 addresses")
 	}
 	return normalized, err
 }

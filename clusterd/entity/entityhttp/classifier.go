@@ -83,7 +83,8 @@ func (c classifier) classify(r *http.Request, err error) *problem {
 	}
 	switch {
 	case found.code == "internal":
-		c.log.Error("HTTP request failed", "route", r.Pattern, "error", err)
+		c.log.Error("HTTP request failed", "route", r.Pattern, "error", err,
+			"remedy", "fix the cause, or declare an expected error with entity.NewError")
 	case found.status >= 500 && r.Context().Err() == nil:
 		c.log.Warn("HTTP request could not be completed", "route", r.Pattern, "status", found.status, "error", err)
 	}

@@ -34,7 +34,8 @@ func (h *handler) allowedEvents(p pattern, kind string, declared map[string]apij
 }
 
 func (h *handler) warnUnlisted(p pattern, operation string) {
-	h.via.System().Log().Warn("HTTP route is not listed by any Allow", "route", p.text, "operation", operation)
+	h.via.System().Log().Warn("HTTP route is not listed by any Allow", "route", p.text, "operation", operation,
+		"remedy", "its requests fail with status 500; list the operation in an Allow, or remove the route")
 }
 
 // isMethodCall reports whether the function f is the Call of an [entity.Method], and so accepts a probe.

@@ -116,7 +116,8 @@ func (s *Service) next(due <-chan time.Time) bool {
 func (s *Service) Send(address string, m proto.Message) {
 	b, err := proto.Marshal(m)
 	if err != nil {
-		s.Log.Error("cannot encode service message", "service", s.name, "to", address, "error", err)
+		s.Log.Error("cannot encode service message", "service", s.name, "to", address, "error", err,
+			"remedy", "this is a bug in Pando; please report it")
 		return
 	}
 	s.Node.System().Proto().Root.Send(&pa.PID{Address: address, Id: ID(s.name)}, b)

@@ -51,7 +51,8 @@ func (x *behaviorExecutor) sendFailed(c *Context, p incomingSend, err error) {
 	if errors.Is(err, errUnreadable) || errors.Is(err, errTimers) {
 		again = !outbox.Expired(p.Send, x.run.began, time.Now())
 		if again {
-			x.rt.log.Warn("send is delayed", "kind", c.Kind(), "id", c.ID(), "error", err)
+			x.rt.log.Warn("send is delayed", "kind", c.Kind(), "id", c.ID(), "error", err,
+				"remedy", "deploy a program that knows the type, or let the receiver have fewer timers; after a day the send is dropped")
 		}
 	}
 	if !again && !x.rt.cfg.without.refusal {

@@ -161,7 +161,8 @@ func (c *Context) trySnapshot(b Sourced, limit int) (state []byte, size int, ok 
 		guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.panicked(reason) })
 	})
 	if err != nil {
-		c.run.rt.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err)
+		c.run.rt.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err,
+			"remedy", "fix Snapshot; until then the entity grows, and starts more slowly")
 	}
 	return state, size, err == nil
 }

@@ -50,7 +50,8 @@ func (c *clockRepair) check() time.Duration {
 	switch growth := lead - time.Duration(c.record.GetLead()); {
 	case !c.loaded || growth.Abs() <= typed.ClockTolerance:
 	case growth > 0:
-		c.run.rt.log.Warn("stored times are ahead of this node's clock", "shard", c.run.shard.index, "by", lead.Round(time.Second))
+		c.run.rt.log.Warn("stored times are ahead of this node's clock", "shard", c.run.shard.index, "by", lead.Round(time.Second),
+			"remedy", "a clock is or was wrong; see docs/operations/troubleshooting.md#a-clock-is-wrong")
 		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: wall.Add(c.checked.Sub(now)).UnixNano()})
 	case lead > typed.ClockTolerance:
 		c.store(&durablepb.ClockLead{Lead: int64(lead), Since: c.record.Since, Rescheduled: c.record.Rescheduled})

@@ -116,7 +116,8 @@ func (c *courier) asked(p outbox.Packet, err error, now time.Time) {
 	default:
 		c.run.delays.Fail(c.delayKey(p.To), delays.Failure{Method: p.Sends[0].Type, Error: err.Error()}, now)
 		if p.Delayed(now) {
-			c.rt.log.Warn("send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err)
+			c.rt.log.Warn("send is delayed", "to", describeReceiver(p.To, c.rt.sys), "error", err,
+				"remedy", "check that the receiver is available, and that this program knows the type; after a day the send is dropped")
 		}
 		if errors.Is(err, actor.ErrTimeout) {
 			c.settle(p, outbox.TimedOut, now)

@@ -16,7 +16,8 @@ const handOverTimeout = time.Second
 // afterwards. It waits until ctx ends for the running attempts, and for the commit of their results.
 func (rt *Runtime) Drain(ctx context.Context) {
 	if wait.Closed(ctx, rt.attempts.close()) != nil {
-		rt.log.Warn("task attempts did not finish before the node stopped, and will be repeated")
+		rt.log.Warn("task attempts did not finish before the node stopped, and will be repeated",
+			"remedy", "raise LeaveTimeout, and the time that the supervisor allows for a stop")
 	}
 	ctx, cancel := leavetime.Of(rt.sys).WithTimeout(rt.ctx, handOverTimeout, leavetime.Half)
 	defer cancel()

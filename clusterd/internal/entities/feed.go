@@ -110,7 +110,8 @@ func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
 		return
 	}
 	if c.Generation != 0 && c.Mode == durablepb.Cursor_RUNNING && rt.host.Projections[c.Name].Sink == nil {
-		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.run.shard.index)
+		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.run.shard.index,
+			"remedy", "rebuild it, unless its results were restored to the same moment")
 	}
 	c.Generation, f.dirty = generation, true
 }

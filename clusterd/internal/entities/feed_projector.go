@@ -177,7 +177,8 @@ func (w *projector) fail(err error) {
 	if errors.Is(err, errNotNow) || errors.Is(err, shardstate.ErrStaleReader) || time.Since(w.conflicts) < projectionTimeout {
 		failure, failing = w.failure, w.failing
 	} else if failure != w.failure {
-		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure)
+		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure,
+			"remedy", "fix the cause, or see pandoctl projections and pandoctl skip-event")
 	}
 	w.f.update(func() { w.ready, w.failure, w.failing = false, failure, failing })
 }

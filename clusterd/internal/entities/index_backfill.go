@@ -132,7 +132,8 @@ func (b *backfill) pass() {
 		b.awaitDelivery(v.groups())
 		skipped := v.skipped()
 		if len(skipped) > 0 && b.ctx.Err() == nil {
-			b.shard.run.rt.log.Warn("index has skipped entities", "index", typed.DeclaredName(b.index), "count", len(skipped), "error", v.firstError(isUnsuccessful))
+			b.shard.run.rt.log.Warn("index has skipped entities", "index", typed.DeclaredName(b.index), "count", len(skipped), "error", v.firstError(isUnsuccessful),
+				"remedy", "pandoctl reindex tries them again, and names those that still fail")
 		}
 		b.record(func(p *durablepb.IndexProgress) { advancePass(p, v.ids, skipped, more) })
 	}

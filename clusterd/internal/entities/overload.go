@@ -24,14 +24,16 @@ func (rt *Runtime) reportOverload(now time.Time) {
 	for s := range rt.spawnedShards {
 		sample, newest := s.calls.sample(now)
 		if sample.KeepsGrowing(s.lastQueue) {
-			rt.log.Warn("queue of a shard keeps growing", "shard", s.index, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID)
+			rt.log.Warn("queue of a shard keeps growing", "shard", s.index, "messages", sample.Queued, "kind", newest.Kind, "id", newest.ID,
+				"remedy", "spread the load over more entities, or slow the senders down")
 		}
 		s.lastQueue = sample
 	}
 	for name, k := range rt.kinds { // order: each is logged separately
 		if sum := k.shed.droppedAsks.Load() + k.shed.refused.Load(); sum != k.shed.logged {
 			k.shed.logged = sum
-			rt.log.Warn("overloaded entities drop or refuse messages", "kind", name)
+			rt.log.Warn("overloaded entities drop or refuse messages", "kind", name,
+				"remedy", "find them with pandoctl hot")
 		}
 	}
 }

@@ -20,7 +20,8 @@ func (rt *Runtime) canReach(to shardstate.Key) bool {
 
 // undelivered reports a send that will never be handled: it is logged, counted and made a dead letter.
 func (rt *Runtime) undelivered(to shardstate.Key, m *durablepb.Send, reason error) {
-	rt.log.Warn("durable send dropped", "to", describeReceiver(to, rt.sys), "type", m.GetType(), "error", reason)
+	rt.log.Warn("durable send dropped", "to", describeReceiver(to, rt.sys), "type", m.GetType(), "error", reason,
+		"remedy", "the sender's change stays committed; repair the data from the dead letter, which contains the message")
 	rt.undeliveredSends.Add(1)
 	msg, err := shardstate.Decode(shardstate.Message{Type: m.GetType(), Data: m.GetData()})
 	if err != nil {

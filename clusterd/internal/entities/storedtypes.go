@@ -57,7 +57,8 @@ func (rt *Runtime) ReportUnknownStored() {
 	}
 	for kind, names := range byKind { // order: each is logged separately
 		slices.Sort(names)
-		rt.log.Warn("stored message type is unknown to this program", "kind", kind, "types", strings.Join(names, ", "))
+		rt.log.Warn("stored message type is unknown to this program", "kind", kind, "types", strings.Join(names, ", "),
+			"remedy", "stop the rolling upgrade, and restore the types or map them to their new names")
 	}
 }
 
@@ -65,7 +66,8 @@ func (rt *Runtime) reportUnknownKinds(st *shardstate.State) {
 	for _, name := range st.UnhostedKinds(func(kind string) bool { return rt.kinds[kind] != nil || rt.typedKinds[kind] != nil }) {
 		if t := (shardstate.StoredType{Kind: name}); !rt.reportedUnknown[t] {
 			rt.reportedUnknown[t] = true
-			rt.log.Warn("stored kind is not hosted by this program", "kind", name)
+			rt.log.Warn("stored kind is not hosted by this program", "kind", name,
+				"remedy", "its data is kept; add the kind or restore its former name, because a renamed kind starts empty")
 		}
 	}
 }

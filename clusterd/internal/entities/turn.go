@@ -70,7 +70,8 @@ func (x *turnExecutor) commit(a *activation, t *typed.Turn, ch *durablepb.Change
 		out = append(out, output{then: func() { x.remindLater(append(t.Reminders, ch.GetSends()...)) }})
 	}
 	if p := t.Parked; p != nil {
-		x.rt.log.Error("entity send failed and was parked", "kind", typed.DeclaredName(p.To.GetKind()), "id", p.To.GetId(), "method", p.To.GetMethod(), "error", p.Error)
+		x.rt.log.Error("entity send failed and was parked", "kind", typed.DeclaredName(p.To.GetKind()), "id", p.To.GetId(), "method", p.To.GetMethod(), "error", p.Error,
+			"remedy", "fix the cause, and then run pandoctl retry or pandoctl discard")
 	}
 	if len(out) > 0 {
 		x.run.hold(&a.entity, Quorum, nil, 0, out)

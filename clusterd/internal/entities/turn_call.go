@@ -339,7 +339,8 @@ func (s *callSteps) run(t *typed.Turn) *durablepb.Outcome {
 }
 
 func (x *turnExecutor) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
-	x.rt.log.Warn("entity handler failed", "kind", typed.DeclaredName(key.Kind), "id", key.ID, "method", method, "source", source, "error", outcome.Text)
+	x.rt.log.Warn("entity handler failed", "kind", typed.DeclaredName(key.Kind), "id", key.ID, "method", method, "source", source, "error", outcome.Text,
+		"remedy", "fix the handler, or declare an expected error with entity.NewError")
 }
 
 // conclude proposes what a call has to store, and returns the outcome for its caller. A repeated attempt

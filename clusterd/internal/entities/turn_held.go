@@ -44,7 +44,8 @@ func (h *heldReads) take(m *call) bool {
 	}
 	if rt.host.heldReads.Add(cost)-cost-reserve >= limit {
 		rt.host.heldReads.Add(-cost)
-		rt.log.Warn("too many live reads of entities", "limit", limit)
+		rt.log.Warn("too many live reads of entities", "limit", limit,
+			"remedy", "further readers poll; raise entity.Config.MaxHeldReads, or add nodes")
 		rt.host.refused.Add(1)
 		rt.answer(from, &durablepb.Reply{Outcome: heldReadsFull})
 		return true

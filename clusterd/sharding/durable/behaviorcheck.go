@@ -26,12 +26,14 @@ func (c *behaviorChecker) check(sys *actor.System, log *slog.Logger, behavior an
 	switch b := behavior.(type) {
 	case Stateful:
 		if err := entities.CheckState(b.State()); err != nil {
-			log.Error("durable behavior cannot load its state", "kind", c.kind, "behavior", t.String(), "error", err)
+			log.Error("durable behavior cannot load its state", "kind", c.kind, "behavior", t.String(), "error", err,
+				"remedy", "allocate the state in Kind.New; the stored data is intact")
 		}
 	case Sourced:
 	default:
 		optional = append(optional, reflect.TypeFor[Stateful](), reflect.TypeFor[Sourced]())
-		log.Warn("durable behavior is neither Stateful nor Sourced, so its fields are not stored", "kind", c.kind, "behavior", t.String())
+		log.Warn("durable behavior is neither Stateful nor Sourced, so its fields are not stored", "kind", c.kind, "behavior", t.String(),
+			"remedy", "if it needs no state, let State return new(emptypb.Empty)")
 	}
 	sys.CheckBehavior(behavior, optional...)
 }

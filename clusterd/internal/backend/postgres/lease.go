@@ -94,7 +94,8 @@ func (d *Driver) refused(holder pgstore.Holder) {
 		return
 	}
 	if !errors.Is(d.leaseFault.get(), errOtherCluster) {
-		d.log.Warn("waiting for another cluster to give up the database schema", "holder", holder.Identity)
+		d.log.Warn("waiting for another cluster to give up the database schema", "holder", holder.Identity,
+			"remedy", "if the wait outlasts the lease, stop that cluster or correct the seeds")
 	}
 	d.leaseFault.set(fmt.Errorf("%w; this one takes over %v after that one has stopped", errOtherCluster, d.cfg.Lease*3/2))
 }
@@ -119,7 +120,8 @@ func (d *Driver) checkChain(chain *pgstore.Chain, err error) bool {
 		d.dropShards()
 		d.renewNow.raise()
 		if lost && !d.chainExpired() {
-			d.log.Error("database has lost acknowledged commits; reloading all entities")
+			d.log.Error("database has lost acknowledged commits; reloading all entities",
+				"remedy", "it was restored, or failed over to a standby that was behind; check the latest writes, and use synchronous replication")
 			d.lostCommitsAt.Store(new(time.Now()))
 		}
 	}

@@ -20,7 +20,8 @@ func (d *Driver) fail(r *run, err error) bool {
 	defer d.mu.Unlock()
 	d.checkChain(r.chain, err)
 	if errors.Is(err, pgstore.ErrFenced) && d.isCurrent(r) {
-		d.log.Warn("database refused a commit because the shard was claimed again", "shard", r.shard)
+		d.log.Warn("database refused a commit because the shard was claimed again", "shard", r.shard,
+			"remedy", "its calls are retried; if this repeats, look for long pauses of this node")
 		d.fenced.Add(1)
 		d.endRun(r)
 	}

@@ -49,7 +49,8 @@ func (dr *Driver) checkMemory(now time.Time) {
 	dr.memory.full.Store(full)
 	dr.input(now, multiraft.Memory{Full: full})
 	if full {
-		dr.log.Error("memory limit reached; writes that grow the shards are refused", "needed", needed, "limit", limit)
+		dr.log.Error("memory limit reached; writes that grow the shards are refused", "needed", needed, "limit", limit,
+			"remedy", "delete entities, add nodes, or restart with a higher durable.Config.MemoryLimit or more memory")
 	} else {
 		dr.log.Info("shards are below the memory limit again", "needed", needed, "limit", limit)
 	}

@@ -137,7 +137,8 @@ func (r *Recovery) Careful(ctx context.Context) (careful bool) {
 
 // Report tells the operator about work that was refused with [ErrFatal]. parked is its id if it was parked.
 func (r *Recovery) Report(work WorkID, what, parked string) {
-	r.node.cfg.Log.Error("entity work was stopped because it crashes its process", "work", what)
+	r.node.cfg.Log.Error("entity work was stopped because it crashes its process", "work", what,
+		"remedy", "look for os.Exit, a stack overflow or a lack of memory in its handler, and then run pandoctl parked")
 	r.update(func(t *suspects.Tracker) bool { return t.Report(uint64(work), what, parked, r.node.cfg.Now()) })
 }
 

@@ -162,6 +162,7 @@ func (c *Checker) logFindings(missing []string, conflicts verdict.Conflicts) {
 		c.cfg.Log.Error("stored entity type has lost and gained fields", "error", strings.Join(conflicts.Renamed, "; "))
 	}
 	if len(missing) > 0 {
-		c.cfg.Log.Error("stored entity types are missing from this program", "types", strings.Join(missing, ", "))
+		c.cfg.Log.Error("stored entity types are missing from this program", "types", strings.Join(missing, ", "),
+			"remedy", "see docs/operations/troubleshooting.md#stored-types-are-missing")
 	}
 }

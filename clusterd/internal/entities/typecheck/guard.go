@@ -85,7 +85,8 @@ func (g *Guard) Check(ctx context.Context, s *shape.Subject, m *shape.Mismatch) 
 			g.remember(q, v.problem)
 		}
 		if c := m.Apparent(); !known && v.problem == nil && c.Exists() {
-			g.log.Warn("entity field may have been renamed, and reads as zero", "type", s.String(), "change", c.String())
+			g.log.Warn("entity field may have been renamed, and reads as zero", "type", s.String(), "change", c.String(),
+				"remedy", "restore the stored name of the field, or declare it as dropped")
 		}
 	}
 	switch {

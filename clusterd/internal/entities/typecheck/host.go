@@ -77,7 +77,8 @@ func (h *host) Record(ctx context.Context, stored storedNames) (conflicts verdic
 		calls.Go(func() {
 			err := h.recordKind(ctx, k, stored)
 			if err != nil && ctx.Err() == nil {
-				h.guard.log.Warn("cannot record the fields of entity types", "kind", k.name, "error", err)
+				h.guard.log.Warn("cannot record the fields of entity types", "kind", k.name, "error", err,
+					"remedy", "the node retries; start the nodes that hold the shard of that record, or set entity.Config.IgnoreMissingTypes if they are lost")
 			}
 		})
 	}

@@ -76,7 +76,8 @@ func (r *review) search(ctx context.Context, scan *valuescan.Scan, stored stored
 	}
 	failure, passed = scan.Run(ctx)
 	if failure != nil {
-		r.host.guard.log.Error("this program cannot read a stored value", "type", r.subject.String(), "id", failure.ID, "error", fmt.Sprintf("%.500v", failure.Err))
+		r.host.guard.log.Error("this program cannot read a stored value", "type", r.subject.String(), "id", failure.ID, "error", fmt.Sprintf("%.500v", failure.Err),
+			"remedy", "roll this node back, and see docs/operations/troubleshooting.md#a-stored-type-has-changed")
 	}
 	return failure, passed
 }

@@ -71,7 +71,8 @@ func (t *Tables) checkLoaded() {
 		if t.Now().Sub(t.progressAt) < stallTimeout {
 			return
 		}
-		t.Log.Error("cannot copy replicated data and subscriptions; continuing without them", "waited", stallTimeout)
+		t.Log.Error("cannot copy replicated data and subscriptions; continuing without them", "waited", stallTimeout,
+			"remedy", "check the links to the other members; the node is unhealthy until the copy succeeds")
 	}
 	if t.observer != nil {
 		t.observer.Loaded(progress.uid, complete)

@@ -176,10 +176,12 @@ func (t *Tables) unlock() {
 	t.unmerged, t.undecodable = nil, nil
 	t.mu.Unlock()
 	for _, u := range undecodable {
-		t.Log.Error("cannot decode replicated value for a merge; keeping the other one", "table", u.table, "error", u.why)
+		t.Log.Error("cannot decode replicated value for a merge; keeping the other one", "table", u.table, "error", u.why,
+			"remedy", "use one type on all nodes, and write the key again")
 	}
 	for _, u := range list {
-		t.Log.Error("cannot merge replicated values; keeping the newer one", "table", u.table, "why", u.why)
+		t.Log.Error("cannot merge replicated values; keeping the newer one", "table", u.table, "why", u.why,
+			"remedy", "fix the function of NewMerged, which must not panic or return more than 3 MiB")
 	}
 }
 
@@ -372,9 +374,11 @@ func (t *Tables) send() time.Duration {
 		t.logMerge(e)
 	}
 	if dropped > 0 {
-		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost))
+		t.Log.Warn("stored replicated data was discarded", "entries", max(dropped, lost),
+			"remedy", "this node was away for too long to merge its data; write the lost values again if you need them")
 	} else if lost > 0 {
-		t.Log.Warn("discarded local replicated writes after a long network partition", "entries", lost)
+		t.Log.Warn("discarded local replicated writes after a long network partition", "entries", lost,
+			"remedy", "write the lost values again if you need them")
 	}
 	for _, p := range packets {
 		t.Send(p.Peer.Address, p.Message)

@@ -42,7 +42,8 @@ func (e *entity) StopIsOverdue() bool {
 // ReportUnfinishedChildren logs the loss, and makes a leave fail.
 func (e *entity) ReportUnfinishedChildren() {
 	t, q := e.tokens, e.queue
-	t.log.Warn("children of an entity have not finished their queued work", "kind", q.slot.kind, "id", q.id)
+	t.log.Warn("children of an entity have not finished their queued work", "kind", q.slot.kind, "id", q.id,
+		"remedy", "give their blocking calls a timeout, or raise LeaveTimeout if the node is leaving")
 	if t.children.dueAt.Load() != nil {
 		t.children.err.CompareAndSwap(nil, new(fmt.Errorf("sharding: the children of entity %q of kind %q have not finished their queued work", q.id, q.slot.kind)))
 	}

@@ -209,7 +209,8 @@ func (t *Tokens) stepDetached(q *queue) bool {
 	q.stopAwaitingDetached()
 	if stateless {
 		q.unlock()
-		t.log.Warn("entity did not stop before its node left; restarting it without state", "kind", q.slot.kind, "id", q.id, "from", node.Address)
+		t.log.Warn("entity did not stop before its node left; restarting it without state", "kind", q.slot.kind, "id", q.id, "from", node.Address,
+			"remedy", "give the blocking calls of handlers a timeout, or run them with actor.Go")
 		q.lock()
 	}
 	return true

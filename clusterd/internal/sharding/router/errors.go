@@ -12,7 +12,7 @@ var (
 	ErrBadID   = newRefusal("not the name of an entity", actor.ErrNoActor)
 	ErrNobody  = newRefusal("no member hosts the kind", actor.ErrNoActor)
 	ErrNoHome  = newRefusal("the entity has no home yet", actor.ErrTimeout)
-	ErrFull    = newRefusal("too many messages wait for a home", actor.ErrMailboxFull)
+	ErrFull    = newRefusal("too many messages are waiting", actor.ErrMailboxFull)
 	ErrStopped = newRefusal("the home has stopped", actor.ErrStopped)
 
 	ErrNotStarted = newRefusal("the entity cannot start", actor.ErrStopped)

@@ -88,10 +88,12 @@ func (t *Tokens) logSlowEntities(now time.Time) {
 		previous, q := t.watchdog.samples[e], e.queue
 		slow, growing := s.follow(previous)
 		if slow {
-			t.log.Warn("entity handler is slow", "kind", q.slot.kind, "id", q.id, "at_least", now.Sub(previous.At).Round(time.Second))
+			t.log.Warn("entity handler is slow", "kind", q.slot.kind, "id", q.id, "at_least", now.Sub(previous.At).Round(time.Second),
+				"remedy", "give the blocking calls of handlers a timeout, or run them with actor.Go")
 		}
 		if growing {
-			t.log.Warn("entity queue keeps growing", "kind", q.slot.kind, "id", q.id, "messages", s.Queued)
+			t.log.Warn("entity queue keeps growing", "kind", q.slot.kind, "id", q.id, "messages", s.Queued,
+				"remedy", "spread the load over more entities, slow the senders down, or set sharding.MaxQueue")
 		}
 		samples[e] = s
 	}
@@ -126,7 +128,8 @@ func (t *Tokens) logShedLoad() {
 	for _, kind := range t.Kinds() {
 		if shed := t.Shed(kind); shed != t.watchdog.shed[kind] {
 			t.watchdog.shed[kind] = shed
-			t.log.Warn("overloaded entities drop or refuse messages", "kind", kind)
+			t.log.Warn("overloaded entities drop or refuse messages", "kind", kind,
+				"remedy", "find them with pandoctl hot")
 		}
 	}
 }

@@ -40,7 +40,8 @@ func (e *entity) awaitWork() {
 	for began := time.Now(); q.work.Load() > 0 && !t.stopped.Load() && !t.resetting.Load(); {
 		waited := time.Since(began)
 		if waited >= workTimeout {
-			t.log.Warn("background work of an entity did not stop in time", "kind", q.slot.kind, "id", q.id, "waited", workTimeout)
+			t.log.Warn("background work of an entity did not stop in time", "kind", q.slot.kind, "id", q.id, "waited", workTimeout,
+				"remedy", "make the function of actor.Go return when its context is done")
 			return
 		}
 		if waited >= closingCheckInterval {

@@ -162,7 +162,8 @@ func (m *Monitor) logSkew() {
 	switch {
 	case skewed == m.skewLogged:
 	case skewed:
-		m.log.Error("this node's clock differs from those of other nodes", "peer", skew.Peer.Address, "ahead", skew.Ahead.Round(time.Second), "tied", skew.Tied)
+		m.log.Error("this node's clock differs from those of other nodes", "peer", skew.Peer.Address, "ahead", skew.Ahead.Round(time.Second), "tied", skew.Tied,
+			"remedy", "synchronize the clocks, and see docs/operations/troubleshooting.md#a-clock-is-wrong")
 	default:
 		m.log.Info("this node's clock no longer differs from those of other nodes")
 	}

@@ -155,7 +155,8 @@ func (w *watcher) poll(ctx context.Context) error {
 	}
 	w.waitReason.Store(new(w.describeWait(contacts)))
 	if action == ownership.Abandon {
-		w.log.Warn("this node's cluster has lost the database lease; starting over", "cluster", o.Cluster, "holder", o.Holder)
+		w.log.Warn("this node's cluster has lost the database lease; starting over", "cluster", o.Cluster, "holder", o.Holder,
+			"remedy", "if this repeats, check the network between the nodes")
 		_ = w.command(ctx, "start over", engine.Abandon{}) // fails if the membership has ended already
 		return nil
 	}

@@ -99,7 +99,8 @@ func (g *Gatekeeper) conclude(ctx context.Context, peer admission.Peer, result a
 		}
 		g.node.ServiceHandle().Poke(serviceName)
 	case admission.Separate:
-		g.cfg.Log.Warn("peer uses another database or schema", "peer", peer.Address)
+		g.cfg.Log.Warn("peer uses another database or schema", "peer", peer.Address,
+			"remedy", "compare the URL and schema of both nodes; this is expected on a logical subscriber")
 		g.refuse(ctx, peer, peer.Address+" uses another database or schema than this node; one may be a copy or a subscriber of the other, "+
 			"so check the URL and the schema of both")
 	case admission.Unavailable:
