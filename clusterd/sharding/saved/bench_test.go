@@ -66,7 +66,7 @@ func BenchmarkMessages(b *testing.B) {
 			})
 			b.Run("tell", func(b *testing.B) {
 				for i := 1; b.Loop(); i++ {
-					if ref.Tell(op{"add", 1}); i%1000 == 0 {
+					if ref.Tell(op{"tick", 1}); i%1000 == 0 {
 						ask(b)
 					}
 				}
@@ -158,7 +158,7 @@ func BenchmarkStop(b *testing.B) {
 		b.StopTimer()
 		n := startNodes(b, 1, new(world).counters)
 		askAll(b, n, 20_000, "after", int(time.Hour))
-		for router.Unsaved(n.System())[0].Count > 0 {
+		for router.Unsaved(n.System())[0].Age > 0 {
 			time.Sleep(100 * time.Millisecond)
 		}
 		askAll(b, n, 2_000, "add", 1)

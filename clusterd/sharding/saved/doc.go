@@ -21,7 +21,8 @@
 //     Messages that it has sent are not undone, and may be sent again.
 //   - After a handler returns an error, it keeps its state.
 //   - A planned move carries the state, and does not wait for the store.
-//   - Before any other stop it saves, and its next instance waits for that.
+//   - Before any other stop it saves, and its next instance waits for that. Only if 5,000 entities of the node
+//     are already waiting can the next instance load first, which loses the changes with a warning.
 //
 // The behavior's other fields and its children belong to the instance, and Started rebuilds them. Watches and
 // subscriptions survive moves and restarts on a running node, but are not saved, so make them in Started.
@@ -33,8 +34,8 @@
 // # Timers
 //
 // Timers are saved with the state, and follow the rules of sharding.Mover. An entity with a pending timer starts
-// without a message: when the timer is due if it was passivated or its cluster was stopped, and up to the interval
-// plus 2 s later after a crash, once its node has been replaced. An overdue timer fires once. A timer that fired after
+// without a message: when the timer is due if it was passivated, and up to the interval plus 2 s later after a crash or
+// a stop of its cluster, once a node can host it. An overdue timer fires once. A timer that fired after
 // the last save fires again. Any other entity starts at its next message, unless it is one of sharding.Always.
 //
 // If Started sets a restored timer again, with an equal message or the same type and period, the earlier due time
@@ -62,7 +63,7 @@
 // such as a NUL in a string. The node then logs the entity's kind and ID at its first save, and keeps it running.
 //
 // A node that stops waits for its last saves while the store makes progress, and for 5 s otherwise. If one fails,
-// clusterd.Node.Run and Err return the error.
+// clusterd.Node.Run and Err return the error, unless the entity has moved to a host that stays.
 //
 // # Upgrades
 //

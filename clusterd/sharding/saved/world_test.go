@@ -199,7 +199,7 @@ func (w *world) config(i int) clusterd.Config {
 	}
 	cfg := clusterd.Config{Version: w.version, Logger: slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn}))}
 	shards := durable.Config{Shards: 2}
-	if w.stores == 1 || w.nodes == 1 {
+	if w.stores == 1 || w.nodes < 3 {
 		shards.Replicas = 1
 	}
 	proxy := durable.Proxy(shards)

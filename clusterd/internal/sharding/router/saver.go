@@ -194,9 +194,7 @@ func (s *saver) settle(w Write, of sums, err error) {
 		s.ledger.confirm(of)
 		s.kind.unsaved.reset(s, time.Time{})
 	case errors.Is(err, ErrReplaced):
-		q := s.entity.queue
-		s.entity.tokens.log.Warn("saved entity was replaced or deleted, and stops without saving", "kind", q.slot.kind, "id", q.id,
-			"remedy", "none if its typed entity was deleted; otherwise look for a second cluster that uses the store")
+		s.logReplaced()
 		s.abandon()
 		s.entity.PostSystemMessage(&pa.Stop{})
 	default:
@@ -208,9 +206,15 @@ func (s *saver) settle(w Write, of sums, err error) {
 	}
 }
 
+func (s *saver) logReplaced() {
+	q := s.entity.queue
+	s.entity.tokens.log.Warn("saved entity was replaced or deleted, and stops without saving", "kind", q.slot.kind, "id", q.id,
+		"remedy", "none if its typed entity was deleted; otherwise look for a second cluster that uses the store")
+}
+
 func (s *saver) noteFailure(err error) {
 	t, q := s.entity.tokens, s.entity.queue
-	switch isFirst := s.kind.unsaved.fail(s, err); {
+	switch isFirst := s.kind.unsaved.fail(s); {
 	case errors.Is(err, ErrUnstorable):
 		t.log.Error("entity state cannot be saved", "kind", q.slot.kind, "id", q.id, "error", err,
 			"remedy", "make the entity change its state; until then, a stop or crash returns it to its last save")

@@ -80,18 +80,27 @@ func (s *saver) end() {
 		if !handsOver {
 			s.reportLoss(c.err)
 		}
-	case changed || !handsOver && (c.Timers != nil || !s.ledger.stored):
+	case changed || !handsOver && s.hasOptionalWrite(c):
 		w := s.begin(c)
 		if w.Last = !handsOver; w.Last {
 			w.WakeIn -= s.grace() // no instance remains that could fire the timer first
 		}
-		if done := s.writeLast(w, changed); changed && !handsOver {
+		if done := s.writeLast(w, changed, handsOver && e.fault == nil); changed && !handsOver {
 			s.lastWrite = done
 		}
 	}
 	if e.state.GetType() != "" && s.ledger.Token != 0 {
 		s.completeSnapshot(handsOver, changed)
 	}
+}
+
+// hasOptionalWrite reports whether an entity that stops without changes has a wake to make punctual, or a token to
+// remove. A stopping node leaves the wakes, which are late only by the grace.
+func (s *saver) hasOptionalWrite(c *encoded) bool {
+	if c.Timers != nil {
+		return !s.entity.tokens.isStopping()
+	}
+	return !s.ledger.stored
 }
 
 func (s *saver) completeSnapshot(handsOver, changed bool) {
@@ -107,8 +116,9 @@ func (s *saver) completeSnapshot(handsOver, changed bool) {
 }
 
 // writeLast makes a write in the background, which counts as a running entity so that a leave waits for it. If the
-// write has changes, it is repeated until it is committed or cannot be.
-func (s *saver) writeLast(w Write, hasChanges bool) (done chan struct{}) {
+// write has changes, it is repeated until it is committed or cannot be. The changes of an entity that has moved
+// are not lost even then, as long as another host stays.
+func (s *saver) writeLast(w Write, hasChanges, moved bool) (done chan struct{}) {
 	t, done := s.entity.tokens, make(chan struct{})
 	ctx := t.waits.Load().ctx
 	t.Running.Add(1)
@@ -119,7 +129,12 @@ func (s *saver) writeLast(w Write, hasChanges bool) (done chan struct{}) {
 			s.writeOptional(ctx, w)
 			return
 		}
-		if err := s.writeUntilCommitted(ctx, w); err != nil {
+		switch err := s.writeUntilCommitted(ctx, w); {
+		case errors.Is(err, ErrReplaced):
+			if w.Last { // otherwise the successor has written
+				s.logReplaced()
+			}
+		case err != nil && (!moved || t.View().Shutdown || t.isLastHost(s.entity.queue.slot.kind)):
 			s.reportLoss(err)
 		}
 		s.kind.unsaved.reset(s, time.Time{})
@@ -127,8 +142,7 @@ func (s *saver) writeLast(w Write, hasChanges bool) (done chan struct{}) {
 	return done
 }
 
-// Any number of idle entities may stop at once. Their last writes only make a wake punctual or remove a token, and
-// must not crowd out the writes of changes.
+// Any number of idle entities may stop at once. Their optional writes must not crowd out the writes of changes.
 const (
 	maxOptionalWrites = 64          // of a kind at a time
 	optionalWriteWait = time.Second // after which a stopping node omits one
@@ -150,10 +164,7 @@ func (s *saver) writeUntilCommitted(ctx context.Context, w Write) error {
 	for began := time.Now(); ; {
 		err := s.write(ctx, w)
 		stalled := min(time.Since(began), time.Since(s.kind.unsaved.lastCommit())) >= storeTimeout
-		switch {
-		case err == nil || errors.Is(err, ErrReplaced):
-			return nil
-		case errors.Is(err, ErrUnstorable) || ctx.Err() != nil || stalled && s.entity.tokens.isStopping():
+		if err == nil || errors.Is(err, ErrReplaced) || errors.Is(err, ErrUnstorable) || ctx.Err() != nil || stalled && s.entity.tokens.isStopping() {
 			return err
 		}
 		s.noteFailure(err)
@@ -171,15 +182,24 @@ func (t *Tokens) isStopping() bool { return t.stopped.Load() || t.waits.Load().l
 func (s *saver) reportLoss(err error) {
 	t, q := s.entity.tokens, s.entity.queue
 	t.log.Error("last save of an entity failed", "kind", q.slot.kind, "id", q.id, "error", err,
-		"remedy", "its latest changes are lost, unless it has moved; to stop a whole cluster, use pandoctl shutdown")
+		"remedy", "its latest changes may be lost; to stop a whole cluster, use pandoctl shutdown")
 	if t.isStopping() && !s.kind.lostSave.Swap(true) {
 		leavetime.Of(t.sys).ReportLoss(fmt.Errorf("saved: the last save of entity %q of kind %q failed, and the log names any others: %w", q.id, q.slot.kind, err))
 	}
 }
 
-// awaitLastWrite runs when the actor has ended. s may be nil.
+// maxAwaitingWrite bounds the entities that wait for their last write. Each blocks a worker of the dispatcher, which
+// has 10,000 spares, and the store needs one too.
+const maxAwaitingWrite = 5000
+
+// awaitLastWrite runs when the actor has ended. No successor follows on a node that has halted. s may be nil.
 func (s *saver) awaitLastWrite() {
-	if s != nil && s.lastWrite != nil {
+	if s == nil || s.lastWrite == nil || s.entity.tokens.stopped.Load() {
+		return
+	}
+	waiting := &s.entity.tokens.awaitingWrite
+	defer waiting.Add(-1)
+	if waiting.Add(1) <= maxAwaitingWrite {
 		<-s.lastWrite
 	}
 }

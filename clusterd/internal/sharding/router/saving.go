@@ -1,7 +1,6 @@
 package router
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -122,13 +121,8 @@ func (t *Tokens) CheckSaving() error {
 type UnsavedStates struct {
 	Kind     string
 	Interval time.Duration
-	Count    int
 	Age      time.Duration // of the oldest change; 0 if there is none
-	ID       string        // of the entity with that change
-
-	Failing   int    // the entities whose last save has failed
-	FailingID string // the one with the oldest change
-	Err       error  // its error
+	Failing  int           // the entities whose last save has failed
 }
 
 // Unsaved describes each saved kind of a node, in the order of their names. Any goroutine may call it.
@@ -155,8 +149,8 @@ type unsavedSet struct {
 }
 
 type unsavedChange struct {
-	since time.Time
-	err   error // of the last save
+	since  time.Time
+	failed bool // the last save has failed
 }
 
 // add records a change, unless the entity has an older one.
@@ -172,13 +166,13 @@ func (u *unsavedSet) add(s *saver, at time.Time) {
 }
 
 // fail records a failed save, and reports whether the one before it had succeeded.
-func (u *unsavedSet) fail(s *saver, err error) (isFirst bool) {
+func (u *unsavedSet) fail(s *saver) (isFirst bool) {
 	u.add(s, time.Now())
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	old := u.members[s]
-	u.members[s] = unsavedChange{old.since, err}
-	return old.err == nil
+	u.members[s] = unsavedChange{old.since, true}
+	return !old.failed
 }
 
 // reset records that an entity has no change before the given time, or none at all if that is zero.
@@ -214,18 +208,9 @@ func (u *unsavedSet) lastCommit() time.Time {
 func (u *unsavedSet) describe(now time.Time) (d UnsavedStates) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	d.Count = len(u.members)
-	var failingAge time.Duration
-	for s, change := range u.members { // order: ties go to the highest ID
-		age, id := now.Sub(change.since), s.entity.queue.id
-		if cmp.Or(cmp.Compare(age, d.Age), cmp.Compare(id, d.ID)) > 0 {
-			d.Age, d.ID = age, id
-		}
-		if change.err == nil {
-			continue
-		}
-		if d.Failing++; cmp.Or(cmp.Compare(age, failingAge), cmp.Compare(id, d.FailingID)) > 0 {
-			failingAge, d.FailingID, d.Err = age, id, change.err
+	for _, change := range u.members { // order: a maximum and a count
+		if d.Age = max(d.Age, now.Sub(change.since)); change.failed {
+			d.Failing++
 		}
 	}
 	return d

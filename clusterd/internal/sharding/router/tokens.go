@@ -30,25 +30,26 @@ const (
 // token is on this node: each is an actor. One goroutine calls all methods that move slots.
 type Tokens struct {
 	*Router
-	cfg          TokensConfig
-	log          *slog.Logger
-	kinds        map[string]*kind // the kinds hosted here; fixed before traffic
-	view         atomic.Pointer[View]
-	lease        atomic.Pointer[lease]
-	startedAt    time.Time
-	clock        atomic.Uint32 // seconds since startedAt; it advances only if some kind passivates
-	drained      atomic.Bool   // see [Tokens.RefuseHomeless]
-	stopped      atomic.Bool   // nothing starts any more
-	allStopped   chan struct{} // signalled when the last entity may have stopped
-	resetting    atomic.Bool   // Reset waits for the entities
-	removedUID   atomic.Uint64 // the incarnation of this node that Reset last ended; 0 = none
-	links        links
-	waits        atomic.Pointer[waits]
-	unordered    atomic.Bool // see [Tokens.TimedOut]
-	watchdog     watchdog
-	failedStarts failedStarts
-	children     childrenInLeave
-	snapshotErr  atomic.Pointer[error] // see [Tokens.SnapshotError]
+	cfg           TokensConfig
+	log           *slog.Logger
+	kinds         map[string]*kind // the kinds hosted here; fixed before traffic
+	view          atomic.Pointer[View]
+	lease         atomic.Pointer[lease]
+	startedAt     time.Time
+	clock         atomic.Uint32 // seconds since startedAt; it advances only if some kind passivates
+	drained       atomic.Bool   // see [Tokens.RefuseHomeless]
+	stopped       atomic.Bool   // nothing starts any more
+	allStopped    chan struct{} // signalled when the last entity may have stopped
+	resetting     atomic.Bool   // Reset waits for the entities
+	removedUID    atomic.Uint64 // the incarnation of this node that Reset last ended; 0 = none
+	links         links
+	waits         atomic.Pointer[waits]
+	unordered     atomic.Bool // see [Tokens.TimedOut]
+	watchdog      watchdog
+	failedStarts  failedStarts
+	children      childrenInLeave
+	awaitingWrite atomic.Int32          // see [saver.awaitLastWrite]
+	snapshotErr   atomic.Pointer[error] // see [Tokens.SnapshotError]
 
 	// Owned by the node's goroutine.
 	releases        []*release
