@@ -112,7 +112,7 @@ func (t *Tokens) LogDiscarded(kinds ...string) {
 		k := t.kinds[name]
 		if n := k.discarded.Swap(0); n > 0 {
 			t.log.Warn("entity states discarded", "kind", name, "count", n, "reason", *k.discardReason.Load(), "view", t.View().Number,
-				"remedy", "make the state movable, or start another host first; a kind that has nothing to lose can embed sharding.Movable[struct{}]")
+				"remedy", "keep the state in a sharding.Movable, and save it or start another host first; a kind that has nothing to lose can embed sharding.Movable[struct{}]")
 		}
 	}
 }
