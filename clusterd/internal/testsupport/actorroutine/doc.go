@@ -25,6 +25,9 @@
 // that overload delays no unrelated work. The type exemptions lists what excuses a lost or late message: a
 // failed node, a stopped receiver, or a leave that reports its loss. Add no other.
 //
+// A ref to a client's actor, and a client's pending asks, end with its gateway. So while nodes leave, the game
+// uses no such ref, and clients make only requests for which a gateway waits.
+//
 // To extend the test, add an entry to operations or delays, or use the feature in player.takeTurn.
 //
 // # Saved entities
