@@ -137,11 +137,37 @@ func (es *entities) bind(e *entitySubscriber, s subscription, b *binding, former
 	if b.adapter == nil {
 		name += "/" + o.to.Id + "/"
 	}
+	if former == nil && b.adapter == nil && s.group == "" {
+		if former = es.orphanOf(o); former != nil {
+			es.marks.issue(&o.from) // applies if that outlet has just closed
+		}
+	}
 	if err := es.open(o, name, former, true); err != nil { // an earlier run may have handled what is still in transit
 		return nil, err
 	}
 	e.outlets = append(e.outlets, o)
 	return o, nil
+}
+
+// orphanOf returns an outlet on another node that sends the same broadcasts to the same entity as o, or nil. A node
+// that crashes with a state that has just moved to it leaves such an outlet behind, which nothing inherits.
+func (es *entities) orphanOf(o *outlet) *pa.PID {
+	routee := actor.RefOf[any](es.sys, o.to).String()
+	es.mu.RLock()
+	defer es.mu.RUnlock()
+	t := es.topics[o.topic]
+	if t == nil || t.refs[routee] == 0 {
+		return nil
+	}
+	for s, other := range t.routed { // order: there is at most one
+		if other != routee || s.group != "" {
+			continue
+		}
+		if ref, err := actor.ParseRef[any](es.sys, s.ref); err == nil && ref.PID().Address != es.sys.Address() {
+			return ref.PID()
+		}
+	}
+	return nil
 }
 
 // unsubscribe ends the subscriptions to a topic that an entity has made with an adapter, or without one.

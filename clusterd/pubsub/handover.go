@@ -104,12 +104,12 @@ func (h *mediator) probeMembers() {
 // takeOver runs steps 1 and 4. If the former outlet is gone, the held broadcasts may have passed through it.
 func (h *mediator) takeOver(o *outlet, former *pa.PID) {
 	defer close(o.ready)
-	var from mark
+	from := mark(o.from.Load()) // zero unless the former outlet is an orphan
 	if h.canHandOver() {
 		h.confirm(o.key(), degradedWait)
 		request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(former.Address, releaseID)).With([]byte(former.Id))
 		reply, _ := actor.Ask[[]byte](h.ctx, request.Within(releaseTimeout)) // an error leaves no mark
-		from = parseMark(string(reply))
+		from = max(from, parseMark(string(reply)))
 	}
 	if from == 0 {
 		o.missed.Store(true)

@@ -60,9 +60,12 @@ func (h *mediator) open(o *outlet, name string, former *pa.PID, resumed bool) er
 	o.self = pa.NewPID(h.sys.Address(), outletPrefix+name)
 	o.ref = actor.RefOf[any](h.sys, o.self).String()
 	o.holds.Store(former != nil && o.group == "")
-	value := ""
 	if resumed && former == nil && o.group == "" {
-		value = h.marks.issue(&o.from).String()
+		h.marks.issue(&o.from)
+	}
+	value := ""
+	if from := mark(o.from.Load()); from != 0 {
+		value = from.String()
 	}
 	h.sys.Proto().ProcessRegistry.Add(o, o.self.Id)
 	if err := h.write(o.row(value)); err != nil {
