@@ -40,15 +40,18 @@ func (b *match) Started(c *actor.Context[note]) (err error) {
 	ctx, cancel := context.WithTimeout(c.Context(), loadTimeout) // a removed node cannot rejoin until this returns
 	defer cancel()
 	b.count, err = loadRecord.Call(ctx, clusterd.NodeOf(c.System()), b.name, entity.None{})
-	b.audit.checkLoad(b.on(c.System()), b.count, err)
+	b.audit.checkLoad(b.on(c.System()), b.count, err, c.Context().Err() != nil)
 	b.loaded = err == nil
 	return err
 }
 
 func (b *match) Stopped(c *actor.Context[note], cause error) {
 	defer b.stopped(c.System(), cause)
+	if !b.loaded {
+		return
+	}
 	b.audit.discard(b.on(c.System()))
-	if !b.loaded || errors.Is(cause, actor.ErrLeaseLost) || b.audit.hasCrashed(c.System()) {
+	if errors.Is(cause, actor.ErrLeaseLost) || b.audit.hasCrashed(c.System()) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), saveTimeout)
@@ -77,11 +80,12 @@ func (a *audit) endSave(in instance, count int64, err error) {
 	}
 }
 
-func (a *audit) checkLoad(in instance, count int64, err error) {
+func (a *audit) checkLoad(in instance, count int64, err error, canceled bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	switch want := a.saved[in.entity]; {
 	case in.sys == a.exempt.failedNode:
+	case err != nil && canceled && a.exempt.hasFailure(): // the leader's failure may interrupt any lease; Started runs again
 	case err != nil:
 		a.fail("failed loads", "%s %v: %v", clock(time.Now()), in, err)
 	case count < want.least || count > want.most:
