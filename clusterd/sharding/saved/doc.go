@@ -20,7 +20,8 @@
 //     it loses at most one interval plus the time of two writes, including changes that it has acknowledged.
 //     Messages that it has sent are not undone, and may be sent again.
 //   - After a handler returns an error, it keeps its state.
-//   - A planned move carries the state, and does not wait for the store.
+//   - A planned move carries the state, and does not wait for the store. Only a node that has just started must
+//     first check its types against the stored ones.
 //   - Before any other stop it saves, and its next instance waits for that. Only if 5,000 entities of the node
 //     are already waiting can the next instance load first, which loses the changes with a warning.
 //
@@ -61,6 +62,8 @@
 //
 // A state cannot be stored if it has about 3 MiB with its timers, or if entity.Define excludes one of its values,
 // such as a NUL in a string. The node then logs the entity's kind and ID at its first save, and keeps it running.
+// Such a state still moves if sharding.Movable can encode it, although possibly not to another entity.Version. Otherwise
+// the entity returns to its last save, and a node logs that.
 //
 // A node that stops waits for its last saves while the store makes progress, and for 5 s otherwise. If one fails,
 // clusterd.Node.Run and Err return the error, unless the entity has moved to a host that stays.
@@ -79,6 +82,6 @@
 // The typed entity's state is the entity's State, so lists, indexes, inspection and backups apply to it. The map
 // "saved.record" has one item, with the random token of the instance that may write, the number of its last write,
 // and the timers. While there are timers, the typed timer "saved.wake" starts the entity unless a write postpones
-// it. An entity that has never had a state to save removes its item when it stops, but a crash, or a node that stops with
-// thousands of them, leaves that behind.
+// it. An entity that has never had a state to save removes its item when it stops, but a crash, or a node that
+// stops with thousands of them, leaves that behind.
 package saved

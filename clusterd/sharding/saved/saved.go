@@ -52,7 +52,7 @@ func (o option) check(sys *actor.System) error {
 	}
 	codec, app := o.store.codec, typed.CallerOf(sys).Hosted.Load()
 	hasHandlers := router.Of(sys).ReachesStores() // a proxy uses those of other nodes
-	if app != nil && !app.NoHandlers {
+	if app != nil {
 		k := app.Kinds[shardstate.TypedPrefix+codec.Name()]
 		hasHandlers = k != nil && k.Methods[writeMethod] != nil
 	}

@@ -551,6 +551,7 @@ func TestRefusedConfigurations(t *testing.T) {
 	}{
 		{"add saved.Handlers", []clusterd.Service{host("a", option)}},
 		{"add saved.Handlers", []clusterd.Service{host("a", option), store(Handlers(entity.Define[int]("other")))}},
+		{"add saved.Handlers", []clusterd.Service{host("a", option), store(nil)}},
 		{"must be positive", []clusterd.Service{host("a", Every(tallies, 0)), store(Handlers(tallies))}},
 		{"the same typed kind", []clusterd.Service{store(Handlers(tallies)), host("a", option), host("b", option)}},
 	} {

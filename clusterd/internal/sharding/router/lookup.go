@@ -77,6 +77,8 @@ func (e *entity) readContents() *inspect.Contents {
 	switch {
 	case !e.started || e.stopping || e.mustPause():
 		return inspect.Note("the entity is starting, stopping or waiting for its node's lease")
+	case !ok && e.queue.saver != nil:
+		return inspect.Note("the entity is running; its last save is the entity of the kind " + e.queue.slot.host.Saving.Store + " with this ID")
 	case !ok:
 		return inspect.Note("the entity is running; to show its state, implement sharding.Inspector")
 	}

@@ -138,7 +138,7 @@ func (s *saver) current() *encoded {
 		return s.frozen
 	}
 	c := new(encoded)
-	if c.Version, c.State, c.err = s.encodeState(); c.err == nil { // first, because it gives ids to the timers
+	if c.Version, c.State, c.err = s.encode(s.state); c.err == nil { // first, because it gives ids to the timers
 		compared, _, _ := s.entity.SaveTimers(s.obstacle, s.epoch)
 		if compared != nil {
 			c.Timers, c.due, _ = s.entity.SaveTimers(s.obstacle, time.Now())
@@ -151,13 +151,13 @@ func (s *saver) current() *encoded {
 	return c
 }
 
-func (s *saver) encodeState() (version int, data []byte, err error) {
+func (s *saver) encode(state any) (version int, data []byte, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("panic: %v", r)
 		}
 	}()
-	return s.copy.Encode(s.state)
+	return s.copy.Encode(state)
 }
 
 // grace is the time within which a running entity writes after one of its timers has fired.

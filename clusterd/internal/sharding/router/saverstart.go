@@ -27,7 +27,7 @@ func (s *saver) restore(ctx context.Context, behavior any, isRestart bool) (afte
 	if mustLoad(kept) {
 		timers, err = s.load(ctx, state)
 	} else {
-		inCopy, err = s.takeOver(ctx, state, kept)
+		inCopy, err = s.takeOver(ctx, behavior, kept)
 	}
 	if err != nil {
 		return nil, err
@@ -89,17 +89,23 @@ func (s *saver) claim(ctx context.Context, accept func(Content) error) error {
 }
 
 // takeOver sets the state from a snapshot, and reports whether that is known to equal the copy.
-func (s *saver) takeOver(ctx context.Context, state any, snapshot *shardpb.Entity) (inCopy bool, err error) {
+func (s *saver) takeOver(ctx context.Context, behavior any, snapshot *shardpb.Entity) (inCopy bool, err error) {
 	var data wrapperspb.BytesValue
 	if snapshot.GetType() != movableType || proto.Unmarshal(snapshot.GetState(), &data) != nil {
 		return false, fmt.Errorf("saved: the moved state is a %s, which Movable did not make", snapshot.GetType())
 	}
 	saved := snapshot.GetSaved()
 	restored, err := s.copy.Decode(ctx, int(saved.GetVersion()), data.GetValue())
-	if err != nil {
+	switch {
+	case err == nil:
+		s.kind.Saving.SetState(s.kind.Saving.StateOf(behavior), restored)
+	case saved != nil && !saved.GetUnstorable() || !s.restoreUnstorable(behavior, snapshot):
+		if saved.GetUnstorable() { // no attempt would do better, so the next one loads the copy
+			s.reportLoss(fmt.Errorf("%w, nor read by this program: %w", ErrUnstorable, err))
+			s.abandon()
+		}
 		return false, fmt.Errorf("saved: moved state: %w", err)
 	}
-	s.kind.Saving.SetState(state, restored)
 	switch {
 	case s.ledger.Token != 0: // this run has had a behavior, or an attempt to start one
 		return false, nil
@@ -108,6 +114,17 @@ func (s *saver) takeOver(ctx context.Context, state any, snapshot *shardpb.Entit
 	}
 	s.ledger = newLedger(saved.GetTokens(), saved.GetStored())
 	return saved.GetUnchanged(), nil
+}
+
+// restoreUnstorable lets Movable restore a state with a value that only it can encode, such as NaN. It reports whether
+// that was the case. Movable converts no versions, and must not admit any other state that the copy has refused.
+func (s *saver) restoreUnstorable(behavior any, snapshot *shardpb.Entity) bool {
+	if restore(behavior, snapshot) != nil {
+		return false
+	}
+	version, _, err := s.encode(s.kind.Saving.StateOf(behavior))
+	from := int(snapshot.GetSaved().GetVersion())
+	return err != nil && (from == 0 || from == version)
 }
 
 // movableType is the type of a Movable's snapshot. A saved entity uses it too, so that it can move to a node that

@@ -50,6 +50,9 @@ func (s *saver) snapshot(m mover) (state *shardpb.Entity, err error) {
 		return nil, err
 	} else {
 		state.Saved = new(shardpb.Saved)
+		if c != nil {
+			state.Saved.Version, state.Saved.Unstorable = uint32(c.Version), true
+		}
 	}
 	state.Saved.Tokens = s.ledger.tokens()
 	return state, nil
@@ -109,7 +112,9 @@ func (s *saver) completeSnapshot(handsOver, changed bool) {
 		changed = !old.GetUnchanged() || s.ledger.Seq > 0
 	}
 	if handsOver && !mustLoad(snapshot) {
-		snapshot.Saved = &shardpb.Saved{Tokens: s.ledger.tokens(), Version: old.GetVersion(), Unchanged: !changed, Stored: s.ledger.stored}
+		snapshot.Saved = &shardpb.Saved{
+			Tokens: s.ledger.tokens(), Unchanged: !changed, Stored: s.ledger.stored, Version: old.GetVersion(), Unstorable: old.GetUnstorable(),
+		}
 	} else {
 		snapshot.Saved = new(shardpb.Saved)
 	}
@@ -181,8 +186,11 @@ func (t *Tokens) isStopping() bool { return t.stopped.Load() || t.waits.Load().l
 // reportLoss logs that the last save has failed, and makes a leave fail. Any goroutine may call it.
 func (s *saver) reportLoss(err error) {
 	t, q := s.entity.tokens, s.entity.queue
-	t.log.Error("last save of an entity failed", "kind", q.slot.kind, "id", q.id, "error", err,
-		"remedy", "its latest changes may be lost; to stop a whole cluster, use pandoctl shutdown")
+	remedy := "its latest changes may be lost; to stop a whole cluster, use pandoctl shutdown"
+	if errors.Is(err, ErrUnstorable) {
+		remedy = "its latest changes are lost; make the handlers refuse such values"
+	}
+	t.log.Error("last save of an entity failed", "kind", q.slot.kind, "id", q.id, "error", err, "remedy", remedy)
 	if t.isStopping() && !s.kind.lostSave.Swap(true) {
 		leavetime.Of(t.sys).ReportLoss(fmt.Errorf("saved: the last save of entity %q of kind %q failed, and the log names any others: %w", q.id, q.slot.kind, err))
 	}

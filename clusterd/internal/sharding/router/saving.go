@@ -33,7 +33,7 @@ type SavingOption interface{ Saving() *Saving }
 type Copy interface {
 	// Accepts returns an error unless state is a pointer to the type that the copy stores.
 	Accepts(state any) error
-	// Encode returns the same JSON for equal states, and its version.
+	// Encode returns the same JSON for equal states. It returns the version even with an error.
 	Encode(state any) (version int, data []byte, err error)
 	// Decode returns a pointer to a new state. Version 0 stands for that of Encode.
 	Decode(ctx context.Context, version int, data []byte) (state any, err error)

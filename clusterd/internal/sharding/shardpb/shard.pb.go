@@ -1553,9 +1553,10 @@ type Saved struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The copy has one of these tokens. Without any, the copy replaces the snapshot's state and timers.
 	Tokens        []uint64 `protobuf:"fixed64,1,rep,packed,name=tokens,proto3" json:"tokens,omitempty"`
-	Version       uint32   `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`     // of the state; 0 = that of the reader
-	Unchanged     bool     `protobuf:"varint,3,opt,name=unchanged,proto3" json:"unchanged,omitempty"` // the copy has the same state and timers
-	Stored        bool     `protobuf:"varint,4,opt,name=stored,proto3" json:"stored,omitempty"`       // the copy may have a state
+	Version       uint32   `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`       // of the state; 0 = that of the reader
+	Unchanged     bool     `protobuf:"varint,3,opt,name=unchanged,proto3" json:"unchanged,omitempty"`   // the copy has the same state and timers
+	Stored        bool     `protobuf:"varint,4,opt,name=stored,proto3" json:"stored,omitempty"`         // the copy may have a state
+	Unstorable    bool     `protobuf:"varint,5,opt,name=unstorable,proto3" json:"unstorable,omitempty"` // the state cannot be encoded for the copy, and has the encoding of Movable
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1614,6 +1615,13 @@ func (x *Saved) GetUnchanged() bool {
 func (x *Saved) GetStored() bool {
 	if x != nil {
 		return x.Stored
+	}
+	return false
+}
+
+func (x *Saved) GetUnstorable() bool {
+	if x != nil {
+		return x.Unstorable
 	}
 	return false
 }
@@ -1944,12 +1952,15 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x06timers\x18\x05 \x01(\fR\x06timers\x12\x18\n" +
 	"\awatches\x18\x06 \x01(\fR\awatches\x12$\n" +
 	"\rsubscriptions\x18\x0f \x01(\fR\rsubscriptions\x12.\n" +
-	"\x05saved\x18\x10 \x01(\v2\x18.pando.sharding.v1.SavedR\x05saved\"o\n" +
+	"\x05saved\x18\x10 \x01(\v2\x18.pando.sharding.v1.SavedR\x05saved\"\x8f\x01\n" +
 	"\x05Saved\x12\x16\n" +
 	"\x06tokens\x18\x01 \x03(\x06R\x06tokens\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\rR\aversion\x12\x1c\n" +
 	"\tunchanged\x18\x03 \x01(\bR\tunchanged\x12\x16\n" +
-	"\x06stored\x18\x04 \x01(\bR\x06stored\"\x1d\n" +
+	"\x06stored\x18\x04 \x01(\bR\x06stored\x12\x1e\n" +
+	"\n" +
+	"unstorable\x18\x05 \x01(\bR\n" +
+	"unstorable\"\x1d\n" +
 	"\aArrived\x12\x12\n" +
 	"\x04wake\x18\x01 \x01(\bR\x04wake\"\xc1\x01\n" +
 	"\tLateState\x12+\n" +
