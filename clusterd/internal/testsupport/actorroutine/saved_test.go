@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
+	"github.com/pando-go/pando/clusterd/sharding"
 )
 
 const (
@@ -186,6 +187,9 @@ func (r *savedRoutine) askAll(ids []string, m edit) {
 	w := r.members[r.shuffled()[0]]
 	r.each(ids, func(ctx context.Context, id string) error {
 		_, err := actor.Ask[any](ctx, w.journal(id).With(m).Ack())
+		if errors.Is(err, sharding.ErrNotStarted) { // it has waited for a load that began during the failure
+			_, err = actor.Ask[any](ctx, w.journal(id).With(m).Ack())
+		}
 		return err
 	})
 }
