@@ -70,6 +70,7 @@ func (t *Tokens) startOpening(kind string, rt *route) {
 	}
 	ctx := t.waits.Load().ctx
 	go func() {
+		defer rt.closed.opening.Store(false) // further slots may be getting this route during the scan
 		set, closed := new(slots.Set), map[uint16]*route{}
 		for slot := range uint16(slots.Count) {
 			if rt.table.routes[slot].Load() == rt {
