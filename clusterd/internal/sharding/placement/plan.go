@@ -71,7 +71,13 @@ func (m *Machine) adoptPlan(t *table, b Plan) {
 // mergeRoutes merges spans into a table and emits a [Route] for each change.
 func (m *Machine) mergeRoutes(t *table, spans []Span) {
 	for _, r := range spans {
-		if changed := t.merge(r, &m.view); !changed.Empty() {
+		changed := t.merge(r, &m.view)
+		if k := m.kind(t.name); k != nil && r.Node == m.cfg.Self {
+			dropped := k.droppedAmong(changed, r.Epoch) // the router would wait for their tokens
+			t.clearHolders(dropped)
+			changed.Subtract(dropped)
+		}
+		if !changed.Empty() {
 			node := r.Node
 			if m.view.Find(node) == nil {
 				node.UID, node.Address = 0, ""

@@ -26,3 +26,27 @@ func TestLastHostDropsSlotsInBatchesThatFollowItsEntities(t *testing.T) {
 		}
 	}
 }
+
+// The router buffers messages for a route to its own node until the token arrives, which a dropped one never does.
+func TestDroppedSlotsIgnoreStaleRoutesToThisNode(t *testing.T) {
+	l := newLab(t)
+	self := labNode("a")
+	a := New(Config{Self: self, Kinds: l.kinds})
+	l.machines["a"], l.slow = a, "a"
+	l.enter("a", 1, "a")
+	stale, _ := a.Correction(self, "room", slots.All())
+	leaving := View{Number: 2, Leader: "a", Members: []Member{{Node: self, Status: member.Leaving, Kinds: l.kinds}}}
+	if err := a.Step(l.now, leaving); err != nil {
+		t.Fatal(err)
+	}
+	dropped := a.kind("room").stopping.Clone()
+	if err := a.Step(l.now, Stopped{Kind: "room", Slots: dropped}); err != nil || dropped.Empty() {
+		t.Fatalf("got error %v for %d slots, want some to stop", err, dropped.Len())
+	}
+	if err := a.Step(l.now, stale); err != nil {
+		t.Fatal(err)
+	}
+	if got := a.table("room").spans(dropped); len(got) > 0 {
+		t.Errorf("got the holders %v for dropped slots, want none", got)
+	}
+}

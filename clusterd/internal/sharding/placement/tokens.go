@@ -67,8 +67,19 @@ func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
 	return true
 }
 
-// expectsTokens reports whether the table has a slot on its way to this node. An entry with an
-// epoch already seen here is stale: others may not know yet that a token was dropped.
+// droppedAmong returns the slots of s that were here under epoch e or a later one, and no longer are. Others may
+// not know that yet.
+func (k *tokens) droppedAmong(s *slots.Set, e Epoch) *slots.Set {
+	dropped := new(slots.Set)
+	for slot := range s.Slots() {
+		if k.epoch[slot] >= e && !k.held.Has(slot) && !k.stopping.Has(slot) {
+			dropped.Add(slot)
+		}
+	}
+	return dropped
+}
+
+// expectsTokens reports whether the table has a slot on its way to this node.
 func (k *tokens) expectsTokens(self member.Node) bool {
 	me := k.table.index[self]
 	for slot, at := range k.table.holder {
