@@ -21,7 +21,7 @@ var jsonKeys = map[string]string{
 	"Cluster":     "id node leader view converged finalized_protocol shutting_down members broken_links? name? no_quorum? removed?",
 	"Database":    "system available cached_bytes",
 	"Effect":      "dry_run text",
-	"Event":       "type text cluster? member? cause?",
+	"Event":       "type text cluster? member? cause? lost?",
 	"Explanation": "address status reasons",
 	"Kind":        "kind durable entities slots",
 	"Member":      "address uid status reachable leader age_rank roles? zone? version? protocol kinds? meta? started,omitzero",
