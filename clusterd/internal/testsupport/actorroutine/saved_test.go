@@ -186,11 +186,12 @@ func (r *savedRoutine) awaitHealthy() {
 func (r *savedRoutine) askAll(ids []string, m edit) {
 	w := r.members[r.shuffled()[0]]
 	r.each(ids, func(ctx context.Context, id string) error {
-		_, err := actor.Ask[any](ctx, w.journal(id).With(m).Ack())
-		if errors.Is(err, sharding.ErrNotStarted) { // it has waited for a load that began during the failure
-			_, err = actor.Ask[any](ctx, w.journal(id).With(m).Ack())
+		for {
+			_, err := actor.Ask[any](ctx, w.journal(id).With(m).Ack())
+			if !errors.Is(err, sharding.ErrNotStarted) || !sleep(ctx, writerPace) { // failed loads leave a backoff
+				return err
+			}
 		}
-		return err
 	})
 }
 
