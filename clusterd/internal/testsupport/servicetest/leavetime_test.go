@@ -214,8 +214,8 @@ func TestLeaveSucceedsIfEveryWaitUsesItsWholeTime(t *testing.T) {
 				if err := leaver.Close(); err != nil {
 					k.T.Errorf("the leave failed after %v: %v", time.Since(began), err)
 				}
-				if err := leaver.Err(); err != nil && !strings.Contains(err.Error(), "messages may be lost") { // the link is overloaded
-					k.T.Error(err)
+				if err := leaver.Err(); !strings.Contains(fmt.Sprint(err), "its time has run out") {
+					k.T.Errorf("got %v, want an error for the subscriber's Stopped", err)
 				}
 				if took := time.Since(began); took < timeout*9/10 || took > timeout+5*time.Second {
 					k.T.Errorf("the leave took %v, want nearly all its time, and at most 5s for the actors to stop", took)
