@@ -285,7 +285,7 @@ func TestLeaveBesideASlowPeerLosesNoState(t *testing.T) {
 		within                   time.Duration
 	}{
 		{"fixed limit", 64, 10_000, 0, 100 * time.Millisecond, false, 4 * time.Second},
-		{"large states and a slow hook", 0, 2000, 10_000, 400 * time.Millisecond, true, 10 * time.Second},
+		{"large states and a slow hook", 0, 2000, 10_000, 400 * time.Millisecond, true, 10*time.Second + 800*time.Millisecond}, // the deadline, and a round trip to close the slow link
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			clustertest.Run(t, 4, func(i int) clusterd.Config {
