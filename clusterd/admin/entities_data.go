@@ -14,6 +14,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -128,7 +129,7 @@ func (h *Handler) previews(ctx context.Context, kind string, ids []string) []ins
 
 func (h *Handler) preview(ctx context.Context, key shardstate.Key) inspect.Preview {
 	request := &durablepb.DumpRequest{Only: &durablepb.DumpPosition{Part: durablepb.DumpPosition_STATE}, Limit: 1}
-	stored, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, request)
+	stored, failure := caller.Of(h.node.System()).Dump(ctx, key, request)
 	if failure != nil {
 		return inspect.Preview{Error: outcomeError(failure).Error()}
 	}
@@ -144,7 +145,7 @@ func (h *Handler) preview(ctx context.Context, key shardstate.Key) inspect.Previ
 
 func (h *Handler) readIDs(ctx context.Context, kind, prefix, after string, limit int) (inspect.IDs, error) {
 	page := inspect.IDs{IDs: []string{}}
-	failure := typed.CallerOf(h.node.System()).IDs(ctx, kind, prefix, after, func(id string) bool {
+	failure := caller.Of(h.node.System()).IDs(ctx, kind, prefix, after, func(id string) bool {
 		if len(page.IDs) == limit {
 			page.Next = page.IDs[limit-1]
 			return false
@@ -182,7 +183,7 @@ func (h *Handler) dump(r *http.Request) (any, error) {
 }
 
 func (h *Handler) readDump(ctx context.Context, key shardstate.Key, request *durablepb.DumpRequest) (inspect.Dump, error) {
-	stored, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, request)
+	stored, failure := caller.Of(h.node.System()).Dump(ctx, key, request)
 	if failure != nil {
 		return inspect.Dump{}, h.repairError(ctx, key, failure)
 	}

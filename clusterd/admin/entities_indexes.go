@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -26,7 +27,7 @@ func (h *Handler) indexStatus(r *http.Request) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), inspectTimeout)
 	defer cancel()
-	status, failure := typed.CallerOf(h.node.System()).IndexStatus(ctx, index.Groups)
+	status, failure := caller.Of(h.node.System()).IndexStatus(ctx, index.Groups)
 	if failure != nil {
 		return nil, fmt.Errorf("cannot read the progress of a shard: %w", outcomeError(failure))
 	}
@@ -40,14 +41,14 @@ func (h *Handler) reindex(r *http.Request) (string, effect, error) {
 	}
 	text := fmt.Sprintf("the entries of the index %s are computed again for each %s; the index keeps serving", index.Name, r.FormValue("kind"))
 	return text, func(ctx context.Context) error {
-		return allShardsError(typed.CallerOf(h.node.System()).RefreshIndex(ctx, index.Groups))
+		return allShardsError(caller.Of(h.node.System()).RefreshIndex(ctx, index.Groups))
 	}, nil
 }
 
 // findIndex returns the index that a request names.
 func (h *Handler) findIndex(r *http.Request) (*typed.Index, error) {
 	kind, name := typed.DeclaredName(r.FormValue("kind")), r.FormValue("name")
-	app := cmp.Or(typed.CallerOf(h.node.System()).Hosted.Load(), new(typed.Application))
+	app := cmp.Or(caller.Of(h.node.System()).Hosted.Load(), new(typed.Application))
 	var known []string
 	for _, k := range app.Kinds { // order: sorted below
 		for _, x := range k.Indexes {

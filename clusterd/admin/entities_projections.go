@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
@@ -57,7 +58,7 @@ func (h *Handler) projectionStatuses(ctx context.Context) ([]typed.ProjectionSta
 	}
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
-	all, failure := typed.CallerOf(h.node.System()).Projections(ctx)
+	all, failure := caller.Of(h.node.System()).Projections(ctx)
 	if failure != nil {
 		return nil, refuse(http.StatusServiceUnavailable, "cannot read the projections of every shard: %s", failure.Text)
 	}
@@ -65,7 +66,7 @@ func (h *Handler) projectionStatuses(ctx context.Context) ([]typed.ProjectionSta
 }
 
 // projectionChange changes a projection in its shards. It may be repeated after a failure.
-type projectionChange func(context.Context, *typed.Caller) (failure *durablepb.Outcome)
+type projectionChange func(context.Context, *caller.Caller) (failure *durablepb.Outcome)
 
 // onProjection returns a command for the projection that a request names. plan checks the request
 // against the projection's status, and describes the change.
@@ -81,7 +82,7 @@ func (h *Handler) onProjection(plan func(*http.Request, typed.ProjectionStatus) 
 			return "", nil, refuse(http.StatusNotFound, "there is no projection named %.64q: pandoctl projections lists them", name)
 		}
 		text, change, err := plan(r, all[i])
-		return text, func(ctx context.Context) error { return allShardsError(change(ctx, typed.CallerOf(h.node.System()))) }, err
+		return text, func(ctx context.Context) error { return allShardsError(change(ctx, caller.Of(h.node.System()))) }, err
 	}
 }
 
@@ -98,7 +99,7 @@ func allShardsError(failure *durablepb.Outcome) error {
 
 func dropProjection(_ *http.Request, p typed.ProjectionStatus) (string, projectionChange, error) {
 	text := fmt.Sprintf("the projection %s stops until it is rebuilt, and its backlog of %d is released", p.Name, p.Behind)
-	return text, func(ctx context.Context, c *typed.Caller) *durablepb.Outcome { return c.DropProjection(ctx, p.Name) }, nil
+	return text, func(ctx context.Context, c *caller.Caller) *durablepb.Outcome { return c.DropProjection(ctx, p.Name) }, nil
 }
 
 func resumeProjection(_ *http.Request, p typed.ProjectionStatus) (string, projectionChange, error) {
@@ -109,7 +110,7 @@ func resumeProjection(_ *http.Request, p typed.ProjectionStatus) (string, projec
 		return "", nil, fmt.Errorf("the projection %s has not stopped", p.Name)
 	}
 	text := fmt.Sprintf("the projection %s tries again in %d shards; pandoctl projections shows the result", p.Name, p.Stopped)
-	return text, func(ctx context.Context, c *typed.Caller) *durablepb.Outcome {
+	return text, func(ctx context.Context, c *caller.Caller) *durablepb.Outcome {
 		_, failure := c.RetryProjection(ctx, p.Name)
 		return failure
 	}, nil
@@ -126,7 +127,7 @@ func skipEvent(r *http.Request, p typed.ProjectionStatus) (string, projectionCha
 		return "", nil, fmt.Errorf("the projection %s has not stopped at that record: pandoctl projections lists those that can be skipped", p.Name)
 	}
 	text := fmt.Sprintf("the projection %s skips record %d (%s) of %s/%s", p.Name, number, cmp.Or(p.Failing[i].Event, "a state"), kind, id)
-	return text, func(ctx context.Context, c *typed.Caller) *durablepb.Outcome {
+	return text, func(ctx context.Context, c *caller.Caller) *durablepb.Outcome {
 		return c.SkipRecord(ctx, p.Name, kind, id, number)
 	}, nil
 }
@@ -134,7 +135,7 @@ func skipEvent(r *http.Request, p typed.ProjectionStatus) (string, projectionCha
 func pauseForRebuild(r *http.Request, p typed.ProjectionStatus) (string, projectionChange, error) {
 	partial, err := boolArgument(r, "accept-partial-history")
 	text := fmt.Sprintf("the projection %s is paused; delete its results, and then run pandoctl rebuild-projection -start %[1]s", p.Name)
-	return text, func(ctx context.Context, c *typed.Caller) *durablepb.Outcome {
+	return text, func(ctx context.Context, c *caller.Caller) *durablepb.Outcome {
 		return c.PauseForRebuild(ctx, p.Name, partial)
 	}, err
 }
@@ -144,5 +145,5 @@ func startRebuild(_ *http.Request, p typed.ProjectionStatus) (string, projection
 		return "", nil, fmt.Errorf("the projection %s is not paused: first run pandoctl rebuild-projection %[1]s, and delete its results", p.Name)
 	}
 	text := fmt.Sprintf("the projection %s starts its rebuild; pandoctl projections shows the progress", p.Name)
-	return text, func(ctx context.Context, c *typed.Caller) *durablepb.Outcome { return c.StartRebuild(ctx, p.Name) }, nil
+	return text, func(ctx context.Context, c *caller.Caller) *durablepb.Outcome { return c.StartRebuild(ctx, p.Name) }, nil
 }

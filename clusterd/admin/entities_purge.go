@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -36,7 +37,7 @@ func (h *Handler) purge(r *http.Request) (string, effect, error) {
 func (h *Handler) describePurge(ctx context.Context, key shardstate.Key) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
-	page, failure := typed.CallerOf(h.node.System()).Dump(ctx, key, &durablepb.DumpRequest{Limit: 1})
+	page, failure := caller.Of(h.node.System()).Dump(ctx, key, &durablepb.DumpRequest{Limit: 1})
 	if len(page.GetRecords()) == 0 {
 		return entityName(key) + ": no such entity is stored; any stored replies are purged", h.repairError(ctx, key, failure)
 	}
@@ -49,7 +50,7 @@ func (h *Handler) purgeAll(ctx context.Context, kind string, ids []string) error
 	calls.SetLimit(concurrency)
 	for _, id := range ids {
 		key := shardstate.Key{Kind: kind, ID: id}
-		calls.Go(func() error { return h.repairError(ctx, key, typed.CallerOf(h.node.System()).Purge(ctx, key)) })
+		calls.Go(func() error { return h.repairError(ctx, key, caller.Of(h.node.System()).Purge(ctx, key)) })
 	}
 	return calls.Wait()
 }

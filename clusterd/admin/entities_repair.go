@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -36,7 +37,7 @@ func (h *Handler) editableState(r *http.Request) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), inspectTimeout)
 	defer cancel()
-	state, failure := typed.CallerOf(h.node.System()).EditableState(ctx, key)
+	state, failure := caller.Of(h.node.System()).EditableState(ctx, key)
 	return state, h.repairError(r.Context(), key, failure)
 }
 
@@ -84,9 +85,9 @@ func (h *Handler) repair(r *http.Request, repair typed.Repair) (string, effect, 
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), inspectTimeout)
 	defer cancel()
-	caller := typed.CallerOf(h.node.System())
-	preview := caller.PreviewRepair(ctx, key, repair)
-	apply := func(ctx context.Context) error { return h.repairError(ctx, key, caller.Repair(ctx, key, repair)) }
+	operator := caller.Of(h.node.System())
+	preview := operator.PreviewRepair(ctx, key, repair)
+	apply := func(ctx context.Context) error { return h.repairError(ctx, key, operator.Repair(ctx, key, repair)) }
 	return fmt.Sprintf("%s: %s", entityName(key), preview.Result), apply, h.repairError(r.Context(), key, preview)
 }
 

@@ -10,8 +10,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 func TestBannerPointsPandoctlAtItsNode(t *testing.T) {
@@ -86,9 +86,9 @@ func TestRefusedDevelopmentNodeWritesNothing(t *testing.T) {
 }
 
 func awaitRecordedTypes(t *testing.T, node *running) {
-	read := typed.Request{Kind: typecheck.CatalogKind, ID: "counter", Method: "read", Query: true}
+	read := caller.Request{Kind: typecheck.CatalogKind, ID: "counter", Method: "read", Query: true}
 	eventually(t, "the node has recorded its types", func() bool {
-		return len(typed.CallerOf(node.System()).Call(within(t, patience), read).Result) > 0
+		return len(caller.Of(node.System()).Call(within(t, patience), read).Result) > 0
 	})
 }
 

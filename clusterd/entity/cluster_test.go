@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -80,7 +80,7 @@ func TestClientsWithWrongClocksCall(t *testing.T) {
 			outside, err := client.Connect(c.Context(), client.Config{Name: "test", Nodes: []string{c.Address(1)}, Transport: remote.Config{Dial: dial}})
 			c.must(err)
 			defer outside.Close()
-			typed.CallerOf(outside.System()).Skew.Store(int64(skew))
+			caller.Of(outside.System()).Skew.Store(int64(skew))
 			u := &user{c.T, outside}
 			for _, id := range ids {
 				u.must(errOf(add.Call(u.within(5*time.Second), u, id, 1)))

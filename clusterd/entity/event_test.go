@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -121,7 +121,7 @@ func TestLongHistoryIsReadInBothDirections(t *testing.T) {
 		}
 		j.wantHistory(u, "ada", strings.Join(want, " "))
 		next := uint64(len(want))
-		typed.CallerOf(s.sys).History(s.soon(), "ada", &durablepb.HistoryRequest{Kind: "typed:journal", NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
+		caller.Of(s.sys).History(s.soon(), "ada", &durablepb.HistoryRequest{Kind: "typed:journal", NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
 			equal(s, "number", e.Number%1000, next)
 			next--
 			return true

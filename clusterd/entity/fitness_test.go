@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -45,7 +46,7 @@ type fleetNode struct {
 
 // Install sets the clock before the node joins.
 func (n *fleetNode) Install(node *clusterd.Node) error {
-	typed.CallerOf(node.System()).Skew.Store(int64(n.skew))
+	caller.Of(node.System()).Skew.Store(int64(n.skew))
 	return nil
 }
 

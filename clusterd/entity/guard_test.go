@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -182,10 +183,10 @@ func TestHistoryShowsOnlyAllowedEvents(t *testing.T) {
 			equal(u, "History", summarize(c.kind.History(ctx, u, clubID)), want)
 			equal(u, "HistoryAfter", summarize(c.kind.HistoryAfter(ctx, u, clubID, "")), want)
 		}
-		caller := typed.CallerOf(u.System())
-		failure := caller.History(u.Context(), clubID, &durablepb.HistoryRequest{Kind: "typed:journal"}, func(*durablepb.FeedEntry) bool { return false })
+		operator := caller.Of(u.System())
+		failure := operator.History(u.Context(), clubID, &durablepb.HistoryRequest{Kind: "typed:journal"}, func(*durablepb.FeedEntry) bool { return false })
 		equal(u, "answer to a read from the shard", failure.GetCode(), typed.GuardedCode)
-		equal(u, "the inspector has events", len(caller.Inspect(u.Context(), typed.NewKind("typed:journal"), clubID).History) > 0, true)
+		equal(u, "the inspector has events", len(operator.Inspect(u.Context(), typed.NewKind("typed:journal"), clubID).History) > 0, true)
 
 		s.restart(0, append(c.unguarded(), c.kind.Allow(admitAll, c.post))...)
 		equal(u, "without any listed event", summarize(c.kind.History(u.Context(), u, clubID)), permanent)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"iter"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -19,7 +20,7 @@ func (r Record[V]) Cursor() Cursor {
 	if r.Number == 0 {
 		return ""
 	}
-	return Cursor(typed.FormatCursor(typed.PositionOf(r.ID, r.Number, r.Time.UnixNano())))
+	return Cursor(caller.FormatCursor(typed.PositionOf(r.ID, r.Number, r.Time.UnixNano())))
 }
 
 // History yields the events that an entity has kept, oldest first, including those of every write that
@@ -31,7 +32,7 @@ func (r Record[V]) Cursor() Cursor {
 // If an event is not declared or cannot be decoded, History yields a record without a value together with
 // an error, and continues. Any other error comes with the zero record, and ends the sequence.
 func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[Record[any], error] {
-	return k.decl.records(ctx, via, id, func(c *typed.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
+	return k.decl.records(ctx, via, id, func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
 		return c.VisibleHistory(ctx, k.decl.stored, id, yield)
 	})
 }
@@ -60,27 +61,27 @@ func (k *Kind[S]) Follow(ctx context.Context, via Caller, id string, after Curso
 }
 
 func (d *kindDecl) recordsAfter(ctx context.Context, via Caller, id string, after Cursor, follow bool) iter.Seq2[Record[any], error] {
-	return d.records(ctx, via, id, func(c *typed.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
+	return d.records(ctx, via, id, func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
 		if d.history == 0 {
 			return typed.Failed(errors.New("the kind keeps no history: define it with KeepHistory or KeepFullHistory"))
 		}
-		position, err := typed.ParseCursor(string(after))
+		position, err := caller.ParseCursor(string(after))
 		if err != nil {
 			return typed.BadCall(err)
 		}
-		return c.Events(ctx, typed.EventRange{Kind: d.stored, ID: id, After: position, Keep: d.history, Follow: follow}, yield)
+		return c.Events(ctx, caller.EventRange{Kind: d.stored, ID: id, After: position, Keep: d.history, Follow: follow}, yield)
 	})
 }
 
 // eventSource passes stored events to yield, and returns the failure that has ended them, or nil.
-type eventSource func(c *typed.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome
+type eventSource func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome
 
 // records decodes the events of an entity.
 func (d *kindDecl) records(ctx context.Context, via Caller, id string, read eventSource) iter.Seq2[Record[any], error] {
 	return func(yield func(Record[any], error) bool) {
-		failure := checkCall(ctx, typed.Request{Kind: d.stored, ID: id})
+		failure := checkCall(ctx, caller.Request{Kind: d.stored, ID: id})
 		if failure == nil {
-			failure = read(typed.CallerOf(via.System()), func(e *durablepb.FeedEntry) bool {
+			failure = read(caller.Of(via.System()), func(e *durablepb.FeedEntry) bool {
 				r, err := d.decodeEvent(ctx, via.System(), e)
 				if err != nil {
 					err = errorOf(typed.Failed(err), d.stored, typed.HistoryQuery, id, nil)

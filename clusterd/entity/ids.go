@@ -4,7 +4,7 @@ import (
 	"context"
 	"iter"
 
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 )
 
 // IDs yields the IDs that begin with a prefix, sorted by their bytes. The empty prefix selects all. It lists
@@ -23,7 +23,7 @@ func (k *Kind[S]) IDs(ctx context.Context, via Caller, prefix string) iter.Seq2[
 
 func (d *kindDecl) ids(ctx context.Context, via Caller, prefix string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
-		failure := typed.CallerOf(via.System()).IDs(ctx, d.stored, prefix, "", func(id string) bool { return yield(id, nil) })
+		failure := caller.Of(via.System()).IDs(ctx, d.stored, prefix, "", func(id string) bool { return yield(id, nil) })
 		if failure != nil {
 			yield("", errorOf(failure, d.stored, "ids", prefix+"*", contextCause(ctx, failure)))
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -145,7 +146,7 @@ func TestIndexBackfillRestoresADeletedGroup(t *testing.T) {
 		b.wantList("g", "a")
 		deployBoard(s, "")
 		group := shardstate.Key{Kind: "typed:pando.index.card.all", ID: "g"}
-		outcome := typed.CallerOf(s.System()).Repair(s.soon(), group, typed.Repair{Delete: true})
+		outcome := caller.Of(s.System()).Repair(s.soon(), group, typed.Repair{Delete: true})
 		equal(s, "repair: "+outcome.Text, outcome.Status, durablepb.Outcome_OK)
 		deployBoard(s, "all").wantList("g", "a")
 	})

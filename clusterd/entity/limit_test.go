@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -177,7 +178,7 @@ func TestDeletingSemaphoreFreesPermitOfDamagedTask(t *testing.T) {
 		advance(time.Minute)
 		s.wantParked(1)
 		semaphore := shardstate.Key{Kind: typed.LimitKind, ID: "account/work/a"}
-		outcome := typed.CallerOf(s.System()).Repair(s.soon(), semaphore, typed.Repair{Delete: true})
+		outcome := caller.Of(s.System()).Repair(s.soon(), semaphore, typed.Repair{Delete: true})
 		equal(s, "repair: "+outcome.Text, outcome.Status, durablepb.Outcome_OK)
 		s.startEach("a2", attempts(returnPaid))
 		s.wantNotes("a2", "paid")

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -56,6 +57,6 @@ func (p ParkedSend) Discard(ctx context.Context, via Caller) error {
 }
 
 func (p ParkedSend) remove(ctx context.Context, via Caller, method string) error {
-	_, err := call(ctx, via.System(), typed.Request{Kind: typed.ShardKind, ID: p.shard, Method: method, Data: []byte(p.name)})
+	_, err := call(ctx, via.System(), caller.Request{Kind: typed.ShardKind, ID: p.shard, Method: method, Data: []byte(p.name)})
 	return err
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -116,7 +117,7 @@ func TestLimitDeletesRequestsThatEarlierReleasesLeave(t *testing.T) {
 		var taskKey registry[string]
 		s.startEach("a1 a2 a3", attempts(func(a *entity.Attempt) (string, error) { taskKey.add(a.Key); return "", errBroken }))
 		equal(s, "requests", s.state.Get(key).Map(typed.RequestsMap).GetCount(), 3)
-		outcome := typed.CallerOf(s.System()).Repair(s.soon(), key, typed.Repair{Map: typed.PositionsMap, Key: new(taskKey.get(0))})
+		outcome := caller.Of(s.System()).Repair(s.soon(), key, typed.Repair{Map: typed.PositionsMap, Key: new(taskKey.get(0))})
 		equal(s, "repair: "+outcome.Text, outcome.Status, durablepb.Outcome_OK)
 		advance(time.Minute)
 		equal(s, "requests after a minute", s.state.Get(key).Map(typed.RequestsMap).GetCount(), 2)

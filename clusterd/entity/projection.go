@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -28,7 +29,7 @@ func NewProjection(name string) Projection { return Projection{name} }
 // Wait waits until the projection has handled every write to the entities with this id that was
 // acknowledged before the call. If ctx ends first, or after a minute, it fails with [ErrRetryable].
 func (p Projection) Wait(ctx context.Context, via Caller, id string) error {
-	return p.do(ctx, via, "wait", func(c *typed.Caller) *durablepb.Outcome {
+	return p.do(ctx, via, "wait", func(c *caller.Caller) *durablepb.Outcome {
 		ctx, cancel := context.WithTimeout(ctx, typed.MaxCallTime)
 		defer cancel()
 		return c.AwaitProjection(ctx, p.name, id)
@@ -38,7 +39,7 @@ func (p Projection) Wait(ctx context.Context, via Caller, id string) error {
 // WaitAll is like [Projection.Wait] for all entities, and thus also waits for the end of a build. It asks
 // every shard, and keeps waiting for a slow or stopped projection until ctx ends.
 func (p Projection) WaitAll(ctx context.Context, via Caller) error {
-	return p.do(ctx, via, "wait", func(c *typed.Caller) *durablepb.Outcome { return c.AwaitProjectionEverywhere(ctx, p.name) })
+	return p.do(ctx, via, "wait", func(c *caller.Caller) *durablepb.Outcome { return c.AwaitProjectionEverywhere(ctx, p.name) })
 }
 
 // RebuildOptions are the options of [Projection.Rebuild].
@@ -56,7 +57,7 @@ type RebuildOptions struct {
 // After any error but [ErrBadCall] the projection may stay paused until Rebuild is called again.
 func (p Projection) Rebuild(ctx context.Context, via Caller, opts RebuildOptions) error {
 	request := &durablepb.ProjectionRequest{Name: p.name, Build: rand.Uint64() | 1, AcceptPartial: opts.AcceptPartialHistory}
-	if err := p.do(ctx, via, "rebuild", func(c *typed.Caller) *durablepb.Outcome { return c.ResetProjection(ctx, request) }); err != nil {
+	if err := p.do(ctx, via, "rebuild", func(c *caller.Caller) *durablepb.Outcome { return c.ResetProjection(ctx, request) }); err != nil {
 		return err
 	}
 	if opts.Clear != nil {
@@ -64,17 +65,17 @@ func (p Projection) Rebuild(ctx context.Context, via Caller, opts RebuildOptions
 			return fmt.Errorf("projection %s stays paused until it is rebuilt: clear its results: %w", p.name, err)
 		}
 	}
-	return p.do(ctx, via, "rebuild", func(c *typed.Caller) *durablepb.Outcome { return c.ResumeProjection(ctx, request) })
+	return p.do(ctx, via, "rebuild", func(c *caller.Caller) *durablepb.Outcome { return c.ResumeProjection(ctx, request) })
 }
 
 // Drop stops the projection, and releases the events that were kept for it. Call it when you remove a
 // projection from the program. It leaves the results alone. Only [Projection.Rebuild] starts a dropped
 // projection again. After an error, some shards may have dropped it; call Drop again.
 func (p Projection) Drop(ctx context.Context, via Caller) error {
-	return p.do(ctx, via, "drop", func(c *typed.Caller) *durablepb.Outcome { return c.DropProjection(ctx, p.name) })
+	return p.do(ctx, via, "drop", func(c *caller.Caller) *durablepb.Outcome { return c.DropProjection(ctx, p.name) })
 }
 
-func (p Projection) do(ctx context.Context, via Caller, verb string, op func(*typed.Caller) *durablepb.Outcome) error {
+func (p Projection) do(ctx context.Context, via Caller, verb string, op func(*caller.Caller) *durablepb.Outcome) error {
 	if failure := operate(ctx, via, p.name, op); failure != nil {
 		return errorOf(failure, "projection", verb, p.name, contextCause(ctx, failure))
 	}
@@ -98,7 +99,7 @@ type ProjectionStatus struct {
 // Projections returns the status of all projections, sorted by name. It includes those that were removed
 // from the program and not dropped.
 func Projections(ctx context.Context, via Caller) ([]ProjectionStatus, error) {
-	found, failure := typed.CallerOf(via.System()).Projections(ctx)
+	found, failure := caller.Of(via.System()).Projections(ctx)
 	if failure != nil {
 		return nil, errorOf(failure, "projection", "list", "*", contextCause(ctx, failure))
 	}

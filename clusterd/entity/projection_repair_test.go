@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -17,7 +18,7 @@ import (
 // reportOperator repairs the projection report.
 type reportOperator struct{ *user }
 
-func (o reportOperator) caller() *typed.Caller { return typed.CallerOf(o.System()) }
+func (o reportOperator) caller() *caller.Caller { return caller.Of(o.System()) }
 
 // expect checks that a failure contains a text, or that there is none if the text is empty.
 func (o reportOperator) expect(failure *durablepb.Outcome, text string) {
@@ -160,7 +161,7 @@ func TestOperatorRebuildsInTwoSteps(t *testing.T) {
 		o.expect(o.caller().PauseForRebuild(ctx, "report", false), "does not keep all its events")
 
 		interrupted := shardstate.Marshal(&durablepb.ProjectionRequest{Name: "report", Build: 1, AcceptPartial: true})
-		outcome := o.caller().Call(ctx, typed.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(0, 2), Method: typed.ResetMethod, Data: interrupted})
+		outcome := o.caller().Call(ctx, caller.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(0, 2), Method: typed.ResetMethod, Data: interrupted})
 		equal(o, "status", outcome.Status, durablepb.Outcome_OK)
 		o.expect(o.caller().StartRebuild(ctx, "report"), "only some shards")
 

@@ -3,6 +3,7 @@ package entity
 import (
 	"context"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -28,9 +29,9 @@ func (k *Kind[S]) Purge(ctx context.Context, via Caller, id string) error {
 }
 
 func (d *kindDecl) purge(ctx context.Context, via Caller, id string) error {
-	failure := checkCall(ctx, typed.Request{Kind: d.stored, ID: id})
+	failure := checkCall(ctx, caller.Request{Kind: d.stored, ID: id})
 	if failure == nil {
-		failure = typed.CallerOf(via.System()).Purge(ctx, shardstate.Key{Kind: d.stored, ID: id})
+		failure = caller.Of(via.System()).Purge(ctx, shardstate.Key{Kind: d.stored, ID: id})
 	}
 	if failure == nil {
 		return nil

@@ -11,9 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 var adaKey = shardstate.Key{Kind: "typed:account", ID: "ada"}
@@ -346,7 +346,7 @@ func TestJobContinuesPastPurgedKeys(t *testing.T) {
 func TestKeySequenceContinuesPastPurgedKey(t *testing.T) {
 	onShard(t, func(s *shard) {
 		for _, class := range []string{succeeded, unknown} {
-			ctx := typed.WithKeySequences(s.Context(), "k")
+			ctx := caller.WithKeySequences(s.Context(), "k")
 			s.want(errOf(add.Call(ctx, s, "ada", 1, entity.Key("k"))), class, "")
 			s.must(note.Call(ctx, s, "ada", "paid", entity.Key("k")))
 			s.must(s.purgeAda())

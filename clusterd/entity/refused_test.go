@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
@@ -102,7 +103,7 @@ func TestRefusedProgramReplacesStateUnlessThatDamagesIndex(t *testing.T) {
 		onShard(t, func(s *shard) {
 			newDepot(way, 7).leaveWork(s)
 			s.deployTypes(newDepot(way, "seven").handlers, "from int64 to string")
-			operator, key := typed.CallerOf(s.System()), shardstate.Key{Kind: "typed:depot", ID: "old"}
+			operator, key := caller.Of(s.System()), shardstate.Key{Kind: "typed:depot", ID: "old"}
 			state, _ := operator.EditableState(s.soon(), key)
 			outcome := operator.Repair(s.soon(), key, typed.Repair{Revision: state.Revision, Version: 1, State: []byte("5")})
 			s.wantPart(way, outcome.Text, refusal)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -134,7 +135,7 @@ func TestDeadlinePassesInStalledPath(t *testing.T) {
 		s.want(err, unknown, "")
 		equal(s, "matches the context's error", errors.Is(err, context.DeadlineExceeded), true)
 		s.wantBalance("ada", 0)
-		typed.CallerOf(s.sys).Skew.Store(int64(-time.Hour)) // the shard's time does not follow
+		caller.Of(s.sys).Skew.Store(int64(-time.Hour)) // the shard's time does not follow
 		(<-first).deliver()
 		advance(0)
 		equal(s, "expired calls", s.rt.TypedStats().Expired, 1)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
@@ -379,7 +380,7 @@ func TestRefusedProgramCancelsWaitingTask(t *testing.T) {
 		changed := newCourt("task", "seven")
 		s.deployTypes(changed.handlers, "from int64 to string")
 		advance(time.Hour)
-		outcome := typed.CallerOf(s.System()).Repair(s.soon(), shardstate.Key{Kind: "typed:case", ID: "a"}, typed.Repair{Cancel: "work"})
+		outcome := caller.Of(s.System()).Repair(s.soon(), shardstate.Key{Kind: "typed:case", ID: "a"}, typed.Repair{Cancel: "work"})
 		equal(s, "the repair's error", outcome.Text, "")
 		advance(time.Minute)
 		s.deployTypes(newCourt("task", 7).handlers, "")

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 )
 
 const oneYear = 365 * 24 * time.Hour
@@ -14,7 +14,7 @@ const oneYear = 365 * 24 * time.Hour
 // setClock makes the clock wrong by skew, and wakes the shard without storing anything.
 func (s *shard) setClock(skew time.Duration) {
 	advance(0)
-	typed.CallerOf(s.sys).Skew.Store(int64(skew))
+	caller.Of(s.sys).Skew.Store(int64(skew))
 	s.account("nobody")
 }
 

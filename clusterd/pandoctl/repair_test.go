@@ -385,7 +385,7 @@ func TestRepairsInterruptAStuckTimer(t *testing.T) {
 
 func TestParkedTimerIsShown(t *testing.T) {
 	due := time.Date(2030, 1, 2, 3, 4, 5, 0, time.UTC)
-	turn := typed.Turn{Clock: new(typed.Caller), Kind: typed.NewKind("typed:order"), ID: "x", In: new(durablepb.Invocation), Due: due}
+	turn := typed.Turn{Clock: new(typed.Clock), Kind: typed.NewKind("typed:order"), ID: "x", In: new(durablepb.Invocation), Due: due}
 	turn.ParkTimer("remind", "set", nil)
 	parked := turn.Change().Timers[0]
 	timer := &shardstate.Timer{Key: shardstate.Key{Kind: turn.Kind.Name}, Name: parked.Name, Due: parked.Due, Msg: shardstate.Message{Data: parked.Data}}

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -78,7 +79,7 @@ func (c callRoute) bind(h *handler, p pattern) (endpoint, error) {
 			return err
 		}
 		if len(opts) > 0 && !c.direct {
-			ctx = typed.WithKeySequences(ctx, r.Header.Get(keyHeader))
+			ctx = caller.WithKeySequences(ctx, r.Header.Get(keyHeader))
 		}
 		ctx, cancel := context.WithTimeout(ctx, h.timeout)
 		defer cancel()
@@ -94,7 +95,7 @@ func (c callRoute) bind(h *handler, p pattern) (endpoint, error) {
 // request if the function has made another call before.
 func (c callRoute) call(ctx context.Context, via entity.Caller, id string, req any, opts []entity.CallOption) (any, error) {
 	var changed atomic.Bool
-	ctx = typed.WithObserver(ctx, func(r typed.Request, o *durablepb.Outcome) {
+	ctx = caller.WithObserver(ctx, func(r caller.Request, o *durablepb.Outcome) {
 		if !r.Query && (o.Status == durablepb.Outcome_OK || o.Status == durablepb.Outcome_UNKNOWN) {
 			changed.Store(true)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/apijson"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -100,7 +101,7 @@ func (e eventsRoute) follow(ctx context.Context, via entity.Caller, id string, o
 }
 
 func (e eventsRoute) followUntilGap(ctx context.Context, via entity.Caller, id string, out *eventStream) error {
-	ctx = typed.WithTracker(ctx, typed.Tracker{FromNewest: out.fromNow && out.cursor == "", Reached: out.reached})
+	ctx = caller.WithTracker(ctx, caller.Tracker{FromNewest: out.fromNow && out.cursor == "", Reached: out.reached})
 	for record, err := range e.kind.Follow(ctx, via, id, entity.Cursor(out.cursor)) {
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/apijson"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -15,7 +16,7 @@ import (
 
 // checkAllowed logs a warning if the method that has filled in a probe accepts no calls.
 func (h *handler) checkAllowed(p pattern, probe typed.Probe) {
-	k := typed.CallerOf(h.via.System()).GuardedKind(probe.Kind)
+	k := caller.Of(h.via.System()).GuardedKind(probe.Kind)
 	if k != nil && k.Methods[probe.Method] != nil && !k.Callable(k.Methods[probe.Method]) {
 		h.warnUnlisted(p, typed.DeclaredName(k.Name)+"."+probe.Method)
 	}
@@ -24,7 +25,7 @@ func (h *handler) checkAllowed(p pattern, probe typed.Probe) {
 // allowedEvents returns the events that some user may see, and logs a warning if there are none.
 func (h *handler) allowedEvents(p pattern, kind string, declared map[string]apijson.Type) map[string]apijson.Type {
 	allowed := maps.Clone(declared)
-	if k := typed.CallerOf(h.via.System()).GuardedKind(kind); k != nil {
+	if k := caller.Of(h.via.System()).GuardedKind(kind); k != nil {
 		maps.DeleteFunc(allowed, func(name string, _ apijson.Type) bool { return !k.HasEventGuard(name) })
 	}
 	if len(allowed) == 0 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
@@ -116,7 +117,7 @@ func (h *handler) accept(w http.ResponseWriter, r *http.Request, s signature, re
 	if s.joins {
 		newGate = accountOf(ctx).sumGate
 	}
-	return typed.WithResultGate(entity.WithIdentity(r.Context(), who), newGate(s.result)), id, s.read(w, r, req)
+	return caller.WithResultGate(entity.WithIdentity(r.Context(), who), newGate(s.result)), id, s.read(w, r, req)
 }
 
 // serveStream lets produce send events until its context ends.
@@ -135,7 +136,7 @@ func (h *handler) serveStream(w http.ResponseWriter, r *http.Request, s signatur
 	if err == nil {
 		err = h.streams.admit(entity.IdentityOf(ctx).Subject, func() error {
 			out.keepAlive()
-			return produce(typed.WithPatience(ctx, maxOutage), id, out)
+			return produce(caller.WithPatience(ctx, maxOutage), id, out)
 		})
 	}
 	if err != nil && lifetime.Err() == nil && !out.fail(h.errors.classify(r, err)) {

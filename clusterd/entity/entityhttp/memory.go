@@ -14,7 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/apijson"
 	"github.com/pando-go/pando/clusterd/entity/entityhttp/internal/budget"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 )
 
 const minPoolBytes = 64 << 20
@@ -141,7 +141,7 @@ func (a *account) reserveRequest(ctx context.Context, size int64) error {
 }
 
 // latestGate reserves memory for each result before it is decoded, in place of the previous one.
-func (a *account) latestGate(result apijson.Type) typed.ResultGate {
+func (a *account) latestGate(result apijson.Type) caller.ResultGate {
 	return func(ctx context.Context, size int) error {
 		// The call's copies of the request are gone, and a function may now wait for a long time.
 		_ = a.request.Reserve(ctx, a.requestBytes/4, budget.Wait{})
@@ -155,7 +155,7 @@ func (a *account) latestGate(result apijson.Type) typed.ResultGate {
 
 // sumGate is like latestGate for a function that keeps all its results. It reserves ahead in large steps.
 // If requests queued again for each result, they would all grow together, and none would finish.
-func (a *account) sumGate(result apijson.Type) typed.ResultGate {
+func (a *account) sumGate(result apijson.Type) caller.ResultGate {
 	var (
 		lock     = make(chan struct{}, 1) // unlike a mutex, it lets virtual time pass
 		sum      int

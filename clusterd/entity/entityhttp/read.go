@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 )
 
 // Read returns a route for GET that responds with the result of f, which may query several entities, also
@@ -24,7 +24,7 @@ func Read[Req, Res any](pattern string, f func(ctx context.Context, via entity.C
 	route := readRoute{valueTypes: typesOf[Req, Res]()}
 	if f != nil {
 		route.call = func(ctx context.Context, via entity.Caller, id string, req any) (any, error) {
-			return f(typed.WithReadOnly(ctx), via, id, *req.(*Req))
+			return f(caller.WithReadOnly(ctx), via, id, *req.(*Req))
 		}
 	}
 	return Route{pattern, readMethods, route.bind}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // This file has the scenarios of the conformance suite that concern events.
@@ -81,7 +81,7 @@ func (c *cluster) wantHistory(id string, want ...string) (last uint64) {
 		texts, forward, last = append(texts, text), append(forward, r.Number), r.Number
 	}
 	c.must(differs("history", fmt.Sprint(texts), fmt.Sprint(want)))
-	failure := typed.CallerOf(c.System()).History(c.Context(), id, &durablepb.HistoryRequest{Kind: "typed:diary", NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
+	failure := caller.Of(c.System()).History(c.Context(), id, &durablepb.HistoryRequest{Kind: "typed:diary", NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
 		backward = slices.Insert(backward, 0, e.Number)
 		return e.Json
 	})

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
@@ -77,7 +78,7 @@ func testWrongClockOfOneNode(t *testing.T, skew time.Duration, direction string)
 		return slices.DeleteFunc(health.Findings(n.System()), func(f health.Finding) bool { return f.Condition != health.ClockSkewed })
 	}
 
-	typed.CallerOf(wrong.System()).Skew.Store(int64(skew))
+	caller.Of(wrong.System()).Skew.Store(int64(skew))
 	for shard := range shardCount { // usually before the node has noticed
 		c.add(typed.ShardEntity(shard, shardCount), 1, 1)
 	}
@@ -86,7 +87,7 @@ func testWrongClockOfOneNode(t *testing.T, skew time.Duration, direction string)
 	c.must(differs("alerts of another node", len(clockAlerts(right)), 0))
 	c.must(errOf(add.Call(c.Context(), wrong, id, 1)))
 
-	typed.CallerOf(wrong.System()).Skew.Store(0)
+	caller.Of(wrong.System()).Skew.Store(0)
 	c.awaitShard(wrong)
 	c.must(differs("alerts after the remedy", len(clockAlerts(wrong)), 0))
 	c.add(id, 1, 3, entity.Key("once"))

@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -176,7 +177,7 @@ func TestSystemPurgeLeavesNoRowInDatabase(t *testing.T) {
 	p.run(c, c, find, c.advanceClock)
 }
 
-func (c *cluster) advanceClock(d time.Duration) { typed.CallerOf(c.System()).Skew.Add(int64(d)) }
+func (c *cluster) advanceClock(d time.Duration) { caller.Of(c.System()).Skew.Add(int64(d)) }
 
 func TestSystemQuietShardDeletesExpiredKeys(t *testing.T) {
 	t.Parallel()

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
@@ -123,14 +124,14 @@ func TestSystemFailingQueuedStatementStopsOnlyItsShard(t *testing.T) {
 		c.writeToEachShard(func(int) string { return "after" })
 	})
 	c.awaitPageCount(db, 2*manyShards-2)
-	caller := typed.CallerOf(c.System())
+	operator := caller.Of(c.System())
 	c.eventually(func() error {
-		all, _ := caller.Projections(c.Context())
+		all, _ := operator.Projections(c.Context())
 		if len(all) != 1 || len(all[0].Failing) != 1 {
 			return fmt.Errorf("got %+v, want one failing record", all)
 		}
 		r := all[0].Failing[0]
-		return differs("failure", caller.SkipRecord(c.Context(), "pages", r.Kind, typed.ShardEntity(20, manyShards), r.Number).GetText(), "")
+		return differs("failure", operator.SkipRecord(c.Context(), "pages", r.Kind, typed.ShardEntity(20, manyShards), r.Number).GetText(), "")
 	})
 	c.must(pages.WaitAll(c.Context(), c))
 	c.must(db.differs(`SELECT (count(*), count(DISTINCT (id, text))) FROM pages`, "(127,127)"))

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -120,7 +121,7 @@ func (f *feedRun) await(t *typed.Turn, r *durablepb.ProjectionRequest) *durablep
 	case r.Build != 0 && r.Build != c.Offset.GetBuild():
 		return typed.Failed(errRebuildReplaced)
 	}
-	ctx, cancel := context.WithTimeout(t.Context, typed.AwaitTime)
+	ctx, cancel := context.WithTimeout(t.Context, caller.AwaitTime)
 	defer cancel()
 	progress := &durablepb.ProjectionProgress{Number: min(r.Number, feed.Last)}
 	_ = f.waitFor(ctx, func() bool { // after a timeout the caller asks again

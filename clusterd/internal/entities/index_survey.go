@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -76,7 +77,7 @@ func (h *indexHost) awaitAllShards(ctx context.Context, index string, c indexCon
 	s, shards := h.survey(index, c), h.rt.cfg.Shards
 	askRemaining := func() bool {
 		for shard := int(s.confirmed.Load()); shard < shards; shard = int(s.confirmed.Add(1)) {
-			outcome := h.rt.caller.Call(ctx, typed.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true})
+			outcome := h.rt.caller.Call(ctx, caller.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true})
 			if !bytes.Equal(outcome.Result, h.confirmation(index, c)) {
 				return false
 			}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -38,7 +39,7 @@ func isRefused(o *durablepb.Outcome) bool {
 }
 
 // attempt calls the entities that have neither succeeded nor failed. It ends early if many are refused.
-func (v *indexVisit) attempt(ctx context.Context, caller *typed.Caller, timeout time.Duration) {
+func (v *indexVisit) attempt(ctx context.Context, via *caller.Caller, timeout time.Duration) {
 	var calls errgroup.Group
 	var refused atomic.Int32
 	calls.SetLimit(backfillCalls)
@@ -49,7 +50,7 @@ func (v *indexVisit) attempt(ctx context.Context, caller *typed.Caller, timeout 
 			}
 			ctx, cancel := context.WithTimeout(ctx, timeout)
 			defer cancel()
-			v.outcomes[i] = caller.Call(ctx, typed.Request{Kind: v.kind, ID: id, Method: typed.ReindexMethod, Data: []byte(v.index)})
+			v.outcomes[i] = via.Call(ctx, caller.Request{Kind: v.kind, ID: id, Method: typed.ReindexMethod, Data: []byte(v.index)})
 			if isRefused(v.outcomes[i]) {
 				refused.Add(1)
 			}

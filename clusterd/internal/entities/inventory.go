@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -72,7 +73,7 @@ func parkedIn(state *shardstate.State, id string) []shardstate.Entry {
 
 // Unpark applies typed.RetryMethod or typed.DiscardMethod to a parked send in any shard.
 func (rt *Runtime) Unpark(ctx context.Context, send inspect.ParkedSend, method string) error {
-	outcome := rt.caller.Call(ctx, typed.Request{
+	outcome := rt.caller.Call(ctx, caller.Request{
 		Kind: typed.ShardKind, ID: typed.ShardEntity(send.Shard, rt.cfg.Shards), Method: method, Data: []byte(shardstate.ParkedPrefix + send.ID),
 	})
 	switch outcome.Status {

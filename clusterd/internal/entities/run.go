@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
@@ -82,7 +83,7 @@ func newRun(s *shard, number uint64, state *shardstate.State, store Store) *run 
 		_ = traits.Keys(r.log.Receipts().CapStoredKeys()) // keys that cannot be read do not count toward the limits
 	}
 	r.timers.Wall = rt.caller.Wall
-	r.ctx, r.cancel = typed.WithEpoch(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term), rt.sys, state.Epoch())
+	r.ctx, r.cancel = caller.WithEpoch(router.WithTerm(context.Background(), fmt.Sprintf("%012x", rt.backend.Generation()), term), rt.sys, state.Epoch())
 	s.current.Store(r)
 	context.AfterFunc(r.ctx, func() { s.current.CompareAndSwap(r, nil) })
 	s.cancelAtEndOfRun(r.cancel)

@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/entities/cache"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
@@ -78,7 +79,7 @@ type Runtime struct {
 	loads      atomic.Uint64 // of entities into the caches
 	timerPages chan struct{} // holds a token for each page of due timers that is being loaded
 	groups     *router.Groups
-	caller     *typed.Caller
+	caller     *caller.Caller
 	host       typedHost
 	feeds      feedHost
 	indexes    *indexHost
@@ -105,7 +106,7 @@ type Runtime struct {
 func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt := &Runtime{
 		cfg: cfg, sys: cfg.System, log: cfg.Log, kinds: cfg.Kinds, backend: backend,
-		caller: typed.CallerOf(cfg.System), typedKinds: map[string]*Kind{},
+		caller: caller.Of(cfg.System), typedKinds: map[string]*Kind{},
 		shards: make([]atomic.Pointer[shard], cfg.Shards), reportedUnknown: map[shardstate.StoredType]bool{},
 		budget: commitlog.NewBudget(cfg.Shards), windows: outbox.NewWindows(cfg.Shards, time.Now()),
 		timerPages: make(chan struct{}, maxTimerPages),

@@ -17,7 +17,7 @@ import (
 
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
-	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: x.rt.caller, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
+	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: &x.rt.caller.Clock, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
 	t.Origin.Source, t.Indexer = caps.Stored, x.indexer
 	if a.rec != nil {
 		t.Record = *a.rec

@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/heldread"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -95,7 +96,7 @@ func (h *heldReads) reply(to *pa.PID, reply *durablepb.Reply) {
 
 func (h *heldReads) queryOf(m *call, attempt *durablepb.Call) heldread.Query {
 	rt, key := h.run.rt, m.key()
-	r := typed.Request{Kind: key.Kind, ID: key.ID, Method: attempt.MethodName(), Data: attempt.Request, OptionalFields: attempt.OptionalFields, Query: true}
+	r := caller.Request{Kind: key.Kind, ID: key.ID, Method: attempt.MethodName(), Data: attempt.Request, OptionalFields: attempt.OptionalFields, Query: true}
 	if method := rt.host.kind(key.Kind).Methods[r.Method]; method == nil || method.SeesIdentity {
 		r.Identity = attempt.Identity() // otherwise it cannot affect the outcome, and all callers share one
 	} else if r.Method == typed.EventsQuery && attempt.Identity() != nil {

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/delays"
@@ -155,7 +156,7 @@ func (t *taskRun) call(c *userCall) *durablepb.Outcome {
 	var result *durablepb.Outcome
 	done := make(chan struct{})
 	go rt.observe(ctx, c, func(ctx context.Context, _ map[string]string) *durablepb.Outcome {
-		return task.Attempt(task.WithHorizon(ctx, t.id.entity, t.in), rt.sys, t.id.entity.ID, t.in)
+		return task.Attempt(caller.WithHorizon(ctx, task, t.id.entity, t.in), rt.sys, t.id.entity.ID, t.in)
 	}, func(outcome *durablepb.Outcome) {
 		final := endsTask(outcome)
 		inTime := c.Returned(final)

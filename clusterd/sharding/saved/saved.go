@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/rawstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -50,7 +50,7 @@ func (o option) check(sys *actor.System) error {
 	if o.interval <= 0 {
 		return fmt.Errorf("the interval is %v, and must be positive", o.interval)
 	}
-	codec, app := o.store.codec, typed.CallerOf(sys).Hosted.Load()
+	codec, app := o.store.codec, caller.Of(sys).Hosted.Load()
 	hasHandlers := router.Of(sys).ReachesStores() // a proxy uses those of other nodes
 	if app != nil {
 		k := app.Kinds[shardstate.TypedPrefix+codec.Name()]

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
@@ -95,7 +96,7 @@ func marshal[T recordRequest | shape.Catalog | []*shape.Problem](v T) []byte {
 
 // record adds the subjects of a kind to its catalog.
 func (g *Guard) record(ctx context.Context, kind string, request recordRequest) (problems []*shape.Problem, err error) {
-	outcome := g.call(ctx, typed.Request{ID: kind, Method: recordMethod, Data: marshal(request)})
+	outcome := g.call(ctx, caller.Request{ID: kind, Method: recordMethod, Data: marshal(request)})
 	if outcome.Status != durablepb.Outcome_OK {
 		return nil, errors.New(outcome.Text)
 	}
@@ -108,7 +109,7 @@ func (g *Guard) record(ctx context.Context, kind string, request recordRequest) 
 // read returns the catalog of a kind, which is empty if the cluster records none. If its shard is
 // unavailable, an earlier copy will do.
 func (g *Guard) read(ctx context.Context, kind string) (shape.Catalog, error) {
-	outcome := g.call(ctx, typed.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
+	outcome := g.call(ctx, caller.Request{ID: kind, Method: readQuery, Query: true, FromTurn: true})
 	catalog, err := decodeCatalog(outcome.Result)
 	if outcome.Status != durablepb.Outcome_OK {
 		err = errors.New(outcome.Text)
@@ -123,9 +124,9 @@ func (g *Guard) read(ctx context.Context, kind string) (shape.Catalog, error) {
 	return g.catalogs[kind], nil
 }
 
-func (g *Guard) call(ctx context.Context, r typed.Request) *durablepb.Outcome {
+func (g *Guard) call(ctx context.Context, r caller.Request) *durablepb.Outcome {
 	ctx, cancel := context.WithTimeout(ctx, catalogTimeout)
 	defer cancel()
 	r.Kind = CatalogKind
-	return typed.CallerOf(g.sys).Call(ctx, r)
+	return caller.Of(g.sys).Call(ctx, r)
 }

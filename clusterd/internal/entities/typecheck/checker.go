@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/verdict"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -37,7 +38,7 @@ type Config struct {
 type Checker struct {
 	ctx     context.Context // ends the goroutines
 	cfg     Config
-	caller  *typed.Caller
+	caller  *caller.Caller
 	fields  *host
 	verdict atomic.Pointer[verdict.Verdict]
 
@@ -52,7 +53,7 @@ type Checker struct {
 // NewChecker returns a checker that has not started, and that stops with ctx. It must be called while the node
 // installs its services.
 func NewChecker(ctx context.Context, cfg Config) *Checker {
-	c := &Checker{ctx: ctx, cfg: cfg, caller: typed.CallerOf(cfg.System), check: verdict.New(cfg.Rules), changed: make(chan struct{})}
+	c := &Checker{ctx: ctx, cfg: cfg, caller: caller.Of(cfg.System), check: verdict.New(cfg.Rules), changed: make(chan struct{})}
 	c.fields = newHost(cfg.System, cfg.Backend, cfg.Shards, cfg.Kinds)
 	c.startComparing = sync.OnceFunc(func() { go c.compare() })
 	c.startRounds = sync.OnceFunc(func() { go c.runRounds() })

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
@@ -59,7 +60,7 @@ func (r *review) checkTypes(ctx context.Context, catalog shape.Catalog, stored s
 }
 
 func (r *review) newScan(check func(*shape.Subject, *durablepb.StoredValue) error) *valuescan.Scan {
-	return valuescan.New(typed.CallerOf(r.host.guard.sys), r.host.shards, r.subject, func(v *durablepb.StoredValue) (err error) {
+	return valuescan.New(caller.Of(r.host.guard.sys), r.host.shards, r.subject, func(v *durablepb.StoredValue) (err error) {
 		defer func() { // the type may have its own unmarshaler
 			if reason := recover(); reason != nil {
 				err = fmt.Errorf("panic: %v", reason)

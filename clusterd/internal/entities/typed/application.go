@@ -161,7 +161,7 @@ func NewKind(storedName string) *Kind {
 	k := &Kind{Name: storedName, Methods: map[string]*Method{}}
 	k.Add(newDeleteMethod())
 	k.Add(newEraseHistoryMethod())
-	k.Add(&Method{Name: inspectQuery, Role: Query, Run: (*Turn).inspect})
+	k.Add(&Method{Name: InspectQuery, Role: Query, Run: (*Turn).inspect})
 	k.Add(&Method{Name: EventsQuery, Role: Query}) // the runtime calls Turn.ReadEvents
 	k.Add(&Method{Name: expireMethod, Run: (*Turn).expire})
 	k.Add(&Method{Name: unparkTimerMethod, Run: (*Turn).unparkTimer})
@@ -198,6 +198,9 @@ func (k *Kind) IsJob(id string) bool { return slices.Contains(k.Always, id) }
 // DeclaredName returns the name under which a stored kind was declared.
 func DeclaredName(kind string) string { return strings.TrimPrefix(kind, shardstate.TypedPrefix) }
 
+// MaxCallTime is the longest time for which a call is retried.
+const MaxCallTime = time.Minute
+
 // StoreFailedCode marks the refusal of a turn that could not read from its store, or reach it.
 const StoreFailedCode = "$store-failed"
 
@@ -206,6 +209,9 @@ const DiskFullCode = "$disk-full"
 
 // MemoryFullCode marks a refusal because a node has reached its memory limit.
 const MemoryFullCode = "$memory-full"
+
+// HeldReadsFullCode marks the refusal of a node that holds as many reads as it may.
+const HeldReadsFullCode = "$held-reads-full"
 
 // OK returns a successful outcome.
 func OK(result []byte) *durablepb.Outcome {

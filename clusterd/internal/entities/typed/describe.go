@@ -22,11 +22,3 @@ type Probe struct{ Kind, Method string }
 
 // System implements entity.Caller.
 func (*Probe) System() *actor.System { return nil }
-
-// GuardedKind returns a kind by its stored name if this system hosts it with guards, and otherwise nil.
-func (c *Caller) GuardedKind(name string) *Kind {
-	if app := c.Hosted.Load(); app != nil && app.Kinds[name] != nil && app.Kinds[name].Guarded {
-		return app.Kinds[name]
-	}
-	return nil
-}

@@ -2,7 +2,6 @@ package typed
 
 import (
 	"cmp"
-	"context"
 	"math"
 	"slices"
 
@@ -13,25 +12,11 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 )
 
-// dumpQuery is a query of every kind, hosted or not. It takes a DumpRequest and returns a DumpPage.
-const dumpQuery = "$dump"
+// DumpQuery is a query of every kind, hosted or not. It takes a DumpRequest and returns a DumpPage.
+const DumpQuery = "$dump"
 
 // maxDumpBytes bounds a page, unless it has only one record.
 const maxDumpBytes = 1 << 20
-
-// Dump returns a page of an entity's records, which cover all [shardstate.Parts] but the stored replies. It
-// does not wait for a running turn.
-func (c *Caller) Dump(ctx context.Context, key shardstate.Key, r *durablepb.DumpRequest) (page *durablepb.DumpPage, failure *durablepb.Outcome) {
-	outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: dumpQuery, Data: shardstate.Marshal(r), Query: true, FromTurn: true})
-	if outcome.Status != durablepb.Outcome_OK {
-		return nil, outcome
-	}
-	page = new(durablepb.DumpPage)
-	if err := proto.Unmarshal(outcome.Result, page); err != nil {
-		return nil, Failed(err)
-	}
-	return page, nil
-}
 
 // dumper fills a page with the records of a turn's entity.
 type dumper struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// FormatRecord converts a record of [Caller.Dump] for an operator. The caller does this, because the JSON of
+// FormatRecord converts a record of [DumpQuery] for an operator. The caller does this, because the JSON of
 // a protobuf message may not fit into a reply. Whatever cannot be decoded is returned as it is stored.
 func (k *Kind) FormatRecord(stored *durablepb.DumpRecord) inspect.Record {
 	var header inspect.RecordHeader

@@ -1,10 +1,7 @@
 package typed
 
 import (
-	"context"
 	"fmt"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -63,28 +60,4 @@ func (app *Application) RequireBoundedHistories() error {
 		}
 	}
 	return nil
-}
-
-// History reads an entity's history page by page, until yield returns false. It returns the outcome of
-// a page that failed, or nil.
-func (c *Caller) History(ctx context.Context, id string, request *durablepb.HistoryRequest, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
-	if err := CheckText("entity id", id); err != nil {
-		return BadCall(err)
-	}
-	request = proto.CloneOf(request)
-	for {
-		var page durablepb.HistoryPage
-		if failure := c.queryShard(ctx, HistoryQuery, id, request, &page); failure != nil {
-			return failure
-		}
-		for _, e := range page.Events {
-			request.After = e.Number
-			if !yield(e) {
-				return nil
-			}
-		}
-		if !page.More {
-			return nil
-		}
-	}
 }

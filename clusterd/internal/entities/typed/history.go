@@ -1,6 +1,8 @@
 package typed
 
 import (
+	"fmt"
+	"hash/fnv"
 	"slices"
 
 	"google.golang.org/protobuf/proto"
@@ -117,4 +119,12 @@ func (read HistoryReader) page(after uint64) (_ shardstate.FeedPage, failure *du
 		return page, Refused("read the history: %v", err)
 	}
 	return page, nil
+}
+
+// PositionOf returns the position of an event. After a restore or a failover another event may get the
+// same number, but hardly in the same microsecond.
+func PositionOf(id string, number uint64, time int64) *durablepb.EventPosition {
+	h := fnv.New64a()
+	fmt.Fprint(h, number, time, " ", id)
+	return &durablepb.EventPosition{Number: number, Checksum: max(h.Sum64(), 1)}
 }

@@ -232,3 +232,19 @@ func digest(data []byte) []byte {
 	sum := sha256.Sum256(data)
 	return sum[:16]
 }
+
+// Methods of [ShardKind] for operators. Their request is the Groups of an [Index].
+const (
+	// IndexProgressQuery returns an IndexProgress.
+	IndexProgressQuery = "index-progress"
+	// RefreshIndexMethod calls [Indexer.Refresh].
+	RefreshIndexMethod = "refresh-index"
+)
+
+// IsBackfilled reports whether a shard has visited or skipped all its entities, and serves the index.
+func IsBackfilled(p *durablepb.IndexProgress) bool {
+	return p.Phase == durablepb.IndexProgress_READY && !p.Stale
+}
+
+// CountSkipped returns the number of entities that a shard has skipped.
+func CountSkipped(p *durablepb.IndexProgress) uint64 { return uint64(len(p.Skipped)) + p.MoreSkipped }

@@ -2,7 +2,6 @@ package typed
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -14,52 +13,12 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
 
-// inspectQuery is a method of every kind that returns an inspect.Contents as JSON. As a query it does not
+// InspectQuery is a method of every kind that returns an inspect.Contents as JSON. As a query it does not
 // wait for a running turn, and the backend loads the entity if necessary.
-const inspectQuery = "$inspect"
+const InspectQuery = "$inspect"
 
-// Inspect returns the contents of an entity. Failures become notes.
-func (c *Caller) Inspect(ctx context.Context, k *Kind, id string) *inspect.Contents {
-	contents := c.readContents(ctx, k.Name, id)
-	c.addHistory(ctx, contents, k, id)
-	c.addHolders(ctx, contents.Tasks)
-	return contents
-}
-
-func (c *Caller) readContents(ctx context.Context, kind, id string) *inspect.Contents {
-	contents := new(inspect.Contents)
-	// FromTurn keeps the query from waiting for an overdue timer, whose handler may be stuck.
-	outcome := c.Call(ctx, Request{Kind: kind, ID: id, Method: inspectQuery, Query: true, FromTurn: true})
-	if outcome.Status != durablepb.Outcome_OK {
-		contents.Failf("cannot read the entity: %s", outcome.Text)
-	} else if err := json.Unmarshal(outcome.Result, contents); err != nil {
-		contents.Failf("cannot read the entity: %v", err)
-	}
-	return contents
-}
-
-// heldBy begins the note in which a limit's entity names its holders.
-const heldBy = "held by "
-
-// addHolders names the holders of the limits for which tasks wait, as far as they can be read promptly.
-func (c *Caller) addHolders(ctx context.Context, tasks []inspect.Task) {
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
-	defer cancel()
-	limits := map[string]*inspect.Contents{}
-	for i, task := range tasks {
-		if task.Limit == "" {
-			continue
-		}
-		if limits[task.Limit] == nil {
-			limits[task.Limit] = c.readContents(ctx, LimitKind, task.Limit)
-		}
-		for _, note := range limits[task.Limit].Notes {
-			if strings.HasPrefix(note, heldBy) {
-				tasks[i].Reason += ", " + note
-			}
-		}
-	}
-}
+// HeldBy begins the note in which a limit's entity names its holders.
+const HeldBy = "held by "
 
 // describeHolders notes the oldest holders of the limit that is the turn's entity.
 func describeHolders(c *inspect.Contents, t *Turn) {
@@ -72,26 +31,12 @@ func describeHolders(c *inspect.Contents, t *Turn) {
 		names = append(names, fmt.Sprintf("%d not listed", rest))
 	}
 	if len(names) > 0 {
-		c.Notef("%s%s", heldBy, strings.Join(names, ", "))
+		c.Notef("%s%s", HeldBy, strings.Join(names, ", "))
 	}
 }
 
-func (c *Caller) addHistory(ctx context.Context, to *inspect.Contents, k *Kind, id string) {
-	failure := c.History(ctx, id, &durablepb.HistoryRequest{Kind: k.Name, NewestFirst: true}, func(e *durablepb.FeedEntry) bool {
-		if len(to.History) == inspect.MaxHistory {
-			to.Notef("only the newest %d events are shown", inspect.MaxHistory)
-			return false
-		}
-		to.History = append(to.History, inspect.Event{Number: e.Number, Time: time.Unix(0, e.Time).UTC(), Type: e.Name, Data: k.formatEvent(e)})
-		return true
-	})
-	if failure != nil {
-		to.Failf("cannot read the history: %s", failure.Text)
-	}
-	slices.Reverse(to.History)
-}
-
-func (k *Kind) formatEvent(e *durablepb.FeedEntry) inspect.Value {
+// FormatEvent returns the data of an event for an operator.
+func (k *Kind) FormatEvent(e *durablepb.FeedEntry) inspect.Value {
 	if e.Json || k.DecodeEvent == nil {
 		return inspect.Encoded(e.Data, inspect.MaxPayloadBytes)
 	}

@@ -146,3 +146,22 @@ func (t ProjectionTotals) Add(name string, shard *durablepb.ProjectionStatus) {
 func (t ProjectionTotals) Sorted() []ProjectionStatus {
 	return slices.SortedFunc(maps.Values(t), func(a, b ProjectionStatus) int { return cmp.Compare(a.Name, b.Name) })
 }
+
+// Methods of [ShardKind] that concern projections. All take a ProjectionRequest.
+const (
+	// ProjectionsQuery returns a Page with the name and the ProjectionStatus of each projection.
+	ProjectionsQuery = "projections"
+	// AwaitQuery returns a ProjectionProgress after at most caller.AwaitTime. It waits until the projection has
+	// handled a number or, if a build is given, until the workers that preceded it can no longer write.
+	AwaitQuery = "await"
+	// ResetMethod begins a build, which is paused.
+	ResetMethod = "reset"
+	// ResumeMethod lets a paused build run.
+	ResumeMethod = "resume"
+	// DropMethod drops a projection. Its result is empty unless the shard knows that projection.
+	DropMethod = "drop"
+	// SkipMethod skips the failing record.
+	SkipMethod = "skip-record"
+	// RestartMethod restarts a stopped worker. Its result is empty unless there was one.
+	RestartMethod = "restart-projection"
+)

@@ -15,8 +15,8 @@ import (
 const (
 	// PurgeMethod removes all parts of an entity.
 	PurgeMethod = "$purge"
-	// purgeQuery returns the data of purgeTimer, which is empty if there is none.
-	purgeQuery = "$purging"
+	// PurgeQuery returns the data of purgeTimer, which is empty if there is none.
+	PurgeQuery = "$purging"
 	// ResumePurgeMethod handles purgeTimer, and the outcomes of purged tasks.
 	ResumePurgeMethod = "$resume-purge"
 
@@ -37,7 +37,7 @@ func CheckPurgeable(kind string) error {
 func (k *Kind) addPurgeMethods() {
 	if CheckPurgeable(k.Name) == nil {
 		k.Add(&Method{Name: PurgeMethod, Role: Write, Run: (*Turn).purge})
-		k.Add(&Method{Name: purgeQuery, Role: Query, Run: (*Turn).purgeStatus})
+		k.Add(&Method{Name: PurgeQuery, Role: Query, Run: (*Turn).purgeStatus})
 		k.Add(&Method{Name: ResumePurgeMethod, Run: (*Turn).resumePurge})
 	}
 }
@@ -171,4 +171,10 @@ func (t *Turn) awaitedOutcomes(p *durablepb.Purge) (pending shardstate.Parts) {
 		}
 	}
 	return 0
+}
+
+// IsPurgedKey reports whether a call has failed because it repeats a key from before a purge.
+// A caller keeps only the text of an unknown outcome.
+func IsPurgedKey(o *durablepb.Outcome) bool {
+	return o.GetStatus() == durablepb.Outcome_UNKNOWN && o.GetText() == shardstate.PurgedOutcome.Text
 }

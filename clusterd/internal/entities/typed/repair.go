@@ -2,7 +2,6 @@ package typed
 
 import (
 	"bytes"
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
@@ -17,10 +16,10 @@ import (
 // Methods of every kind with which an operator repairs an entity. They run no handler, and store only
 // what a handler could.
 const (
-	stateQuery   = "$state"
-	repairMethod = "$repair"
-	// previewQuery runs the same code as repairMethod. The effects of a query are discarded.
-	previewQuery = "$preview"
+	StateQuery   = "$state"
+	RepairMethod = "$repair"
+	// PreviewQuery runs the same code as RepairMethod. The effects of a query are discarded.
+	PreviewQuery = "$preview"
 )
 
 // Codes with which a repair is rejected, in addition to [BadCallCode].
@@ -47,46 +46,24 @@ type Repair struct {
 	Version int    `json:"version,omitempty"`
 }
 
-// EditableState returns an entity's state as JSON. It does not wait for a running turn.
-func (c *Caller) EditableState(ctx context.Context, key shardstate.Key) (s inspect.EditableState, failure *durablepb.Outcome) {
-	outcome := c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: stateQuery, Query: true, FromTurn: true})
-	if outcome.Status != durablepb.Outcome_OK {
-		return s, outcome
-	}
-	header, state, err := splitHeader[inspect.StateHeader](outcome.Result)
-	if err != nil {
-		return s, Failed(err)
-	}
-	return inspect.EditableState{StateHeader: header, State: string(state)}, nil
-}
-
-// PreviewRepair checks a repair without waiting for a running turn. The result describes its effect.
-func (c *Caller) PreviewRepair(ctx context.Context, key shardstate.Key, r Repair) *durablepb.Outcome {
-	return c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: previewQuery, Data: joinHeader(r, r.State), Query: true, FromTurn: true})
-}
-
-// Repair checks and applies a repair in one turn.
-func (c *Caller) Repair(ctx context.Context, key shardstate.Key, r Repair) *durablepb.Outcome {
-	return c.Call(ctx, Request{Kind: key.Kind, ID: key.ID, Method: repairMethod, Data: joinHeader(r, r.State)})
-}
-
-// joinHeader returns a line of JSON followed by a state. Quoting could make the state too large for a call.
-func joinHeader[H Repair | inspect.StateHeader](header H, state []byte) []byte {
+// JoinHeader returns a line of JSON followed by a state. Quoting could make the state too large for a call.
+func JoinHeader[H Repair | inspect.StateHeader](header H, state []byte) []byte {
 	line, _ := json.Marshal(header) // it cannot fail for these types
 	return append(append(line, '\n'), state...)
 }
 
-func splitHeader[H Repair | inspect.StateHeader](data []byte) (header H, state []byte, err error) {
+// SplitHeader is the inverse of [JoinHeader].
+func SplitHeader[H Repair | inspect.StateHeader](data []byte) (header H, state []byte, err error) {
 	line, state, _ := bytes.Cut(data, []byte("\n"))
 	err = json.Unmarshal(line, &header)
 	return header, state, err
 }
 
 func (k *Kind) addRepairMethods() {
-	k.Add(&Method{Name: dumpQuery, Role: Query, ReadsShard: true, Run: dump})
-	k.Add(&Method{Name: stateQuery, Role: Query, Run: (*Turn).editableState})
-	k.Add(&Method{Name: previewQuery, Role: Query, Run: (*Turn).repair})
-	k.Add(&Method{Name: repairMethod, Role: Write, Run: (*Turn).repair})
+	k.Add(&Method{Name: DumpQuery, Role: Query, ReadsShard: true, Run: dump})
+	k.Add(&Method{Name: StateQuery, Role: Query, Run: (*Turn).editableState})
+	k.Add(&Method{Name: PreviewQuery, Role: Query, Run: (*Turn).repair})
+	k.Add(&Method{Name: RepairMethod, Role: Write, Run: (*Turn).repair})
 }
 
 // reject returns the outcome for an operator's mistake, which does not count as a failed handler.
@@ -109,13 +86,13 @@ func (t *Turn) editableState() *durablepb.Outcome {
 	if err == nil && !json.Valid(text) {
 		err = errors.New("it is damaged, or the program does not declare its version")
 	}
-	result := joinHeader(header, text)
+	result := JoinHeader(header, text)
 	if err == nil && len(result) > MaxBytes {
 		err = fmt.Errorf("it would take %d bytes; the limit is %d", len(result), MaxBytes)
 	}
 	if err != nil {
 		header.Error = Failed(err).Text
-		result = joinHeader(header, nil)
+		result = JoinHeader(header, nil)
 	}
 	return OK(result)
 }
@@ -128,7 +105,7 @@ func (t *Turn) revision() string {
 }
 
 func (t *Turn) repair() *durablepb.Outcome {
-	r, state, err := splitHeader[Repair](t.In.Request)
+	r, state, err := SplitHeader[Repair](t.In.Request)
 	r.State = state
 	switch {
 	case err != nil:

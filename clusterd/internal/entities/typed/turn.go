@@ -29,7 +29,7 @@ const (
 type Turn struct {
 	Context context.Context
 	System  *actor.System
-	Clock   *Caller           // of that system
+	Clock   *Clock            // of that system
 	Shard   *shardstate.State // the committed state of the entity's shard
 	Kind    *Kind
 	ID      string

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/client"
-	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -80,7 +80,7 @@ func (s *scenario) faultFor(d time.Duration) time.Time {
 // endFaults corrects the clocks, and waits for the end of all other brief faults.
 func (s *scenario) endFaults() {
 	for i := range s.systems {
-		typed.CallerOf(s.systems[i].Load()).Skew.Store(0)
+		caller.Of(s.systems[i].Load()).Skew.Store(0)
 	}
 	time.Sleep(time.Until(s.faultsEnd))
 	s.logf("all faults have ended")
@@ -90,7 +90,7 @@ func (s *scenario) skewClock() {
 	i := s.rnd.IntN(len(s.systems))
 	skew := []time.Duration{0, 2 * time.Second, time.Hour, year}[s.rnd.IntN(4)] * time.Duration(1-2*s.rnd.IntN(2))
 	s.logf("the clock of caller %d is ahead by %v", i, skew)
-	typed.CallerOf(s.systems[i].Load()).Skew.Store(int64(skew))
+	caller.Of(s.systems[i].Load()).Skew.Store(int64(skew))
 }
 
 func (s *scenario) breakDisksBriefly() {

@@ -264,12 +264,12 @@ func isTransient(err error) bool {
 	return errors.Is(err, entity.ErrRetryable) || errors.Is(err, entity.ErrUnknownOutcome)
 }
 
-type caller struct{ sys *actor.System }
+type systemCaller struct{ sys *actor.System }
 
-func (c caller) System() *actor.System { return c.sys }
+func (c systemCaller) System() *actor.System { return c.sys }
 
 // caller returns the client for 0, and otherwise a node. Any goroutine may call it.
-func (s *scenario) caller(i int) entity.Caller { return caller{s.systems[i].Load()} }
+func (s *scenario) caller(i int) entity.Caller { return systemCaller{s.systems[i].Load()} }
 
 // insist repeats an idempotent step of the set-up while faults make it fail. The retries of one call are not
 // enough: they keep the expiry of an unanswered attempt, which a shard refuses if it stems from a wrong clock.

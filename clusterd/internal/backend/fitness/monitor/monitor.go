@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
 )
@@ -26,7 +27,7 @@ const (
 type Monitor struct {
 	node   *clusterd.Node
 	log    *slog.Logger
-	clock  *typed.Caller
+	clock  *typed.Clock
 	isHost func(clusterd.Member) bool
 	meta   []member.Pair
 
@@ -42,7 +43,7 @@ type Monitor struct {
 // Install attaches a monitor to a node. Call it before attaching the backend, so that the monitor gets each
 // view first. app may be nil. isHost reports whether a member has the backend.
 func Install(n *clusterd.Node, app *typed.Application, isHost func(clusterd.Member) bool) (*Monitor, error) {
-	m := &Monitor{node: n, log: n.System().Log(), clock: typed.CallerOf(n.System()), isHost: isHost}
+	m := &Monitor{node: n, log: n.System().Log(), clock: &caller.Of(n.System()).Clock, isHost: isHost}
 	if app != nil && !app.IgnoreMissingTypes {
 		m.table.Types = fitness.Unchecked
 	}

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
@@ -27,7 +28,7 @@ const (
 
 // Scan looks for a value that fails a check. It is not safe for concurrent use.
 type Scan struct {
-	caller  *typed.Caller
+	caller  *caller.Caller
 	subject *shape.Subject
 	check   func(*durablepb.StoredValue) error
 
@@ -49,8 +50,8 @@ type Failure struct {
 }
 
 // New returns a scan of a subject's values. check is called concurrently.
-func New(caller *typed.Caller, shards int, subject *shape.Subject, check func(*durablepb.StoredValue) error) *Scan {
-	return &Scan{caller: caller, subject: subject, check: check, shards: make([]progress, shards)}
+func New(via *caller.Caller, shards int, subject *shape.Subject, check func(*durablepb.StoredValue) error) *Scan {
+	return &Scan{caller: via, subject: subject, check: check, shards: make([]progress, shards)}
 }
 
 // Run returns a failure, or reports whether all values have passed. If some shards are unavailable, it does
@@ -101,7 +102,7 @@ func (s *Scan) checkPage(ctx context.Context, shard int) (failure *Failure, avai
 	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 	defer cancel()
 	want := &durablepb.ValueRange{Kind: shardstate.TypedPrefix + s.subject.Kind, Role: string(s.subject.Role), Names: s.subject.Names, Cursor: s.shards[shard].cursor}
-	outcome := s.caller.Call(ctx, typed.Request{
+	outcome := s.caller.Call(ctx, caller.Request{
 		Kind: typed.ShardKind, ID: typed.ShardEntity(shard, len(s.shards)), Method: Query, Data: shardstate.Marshal(want), Query: true,
 	})
 	var page durablepb.ValuePage

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 )
 
@@ -26,14 +27,14 @@ func TestDetachedCallKeepsItsEpochWhenTheRunEnds(t *testing.T) {
 		outcome := &durablepb.Outcome{Status: durablepb.Outcome_OK}
 		if epochs = append(epochs, call.(*durablepb.Call).Epoch); len(epochs) == 1 {
 			endRun()
-			outcome = Refused("the shard is moving")
+			outcome = typed.Refused("the shard is moving")
 		}
 		sys.Proto().Root.Send(sender, &durablepb.Reply{Outcome: outcome})
 	})
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {
 		return shard, pid.Address == actor.EntityAddress
 	})
-	outcome := CallerOf(sys).Call(context.WithoutCancel(ctx), Request{Kind: "k", ID: "a"})
+	outcome := Of(sys).Call(context.WithoutCancel(ctx), Request{Kind: "k", ID: "a"})
 	if outcome.Status != durablepb.Outcome_OK || !slices.Equal(epochs, []int64{7, 7}) {
 		t.Errorf("got %v with the epochs %v, want OK with [7 7]", outcome, epochs)
 	}

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"context"
@@ -8,29 +8,14 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
 )
-
-// Methods of [ShardKind] for operators. Their request is the Groups of an [Index].
-const (
-	// IndexProgressQuery returns an IndexProgress.
-	IndexProgressQuery = "index-progress"
-	// RefreshIndexMethod calls [Indexer.Refresh].
-	RefreshIndexMethod = "refresh-index"
-)
-
-// IsBackfilled reports whether a shard has visited or skipped all its entities, and serves the index.
-func IsBackfilled(p *durablepb.IndexProgress) bool {
-	return p.Phase == durablepb.IndexProgress_READY && !p.Stale
-}
-
-// CountSkipped returns the number of entities that a shard has skipped.
-func CountSkipped(p *durablepb.IndexProgress) uint64 { return uint64(len(p.Skipped)) + p.MoreSkipped }
 
 // RefreshIndex makes all shards compute the entries of an index again, in the background.
 func (c *Caller) RefreshIndex(ctx context.Context, index string) (failure *durablepb.Outcome) {
 	return c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
-		outcome := c.Call(ctx, Request{Kind: ShardKind, ID: shard, Method: RefreshIndexMethod, Data: []byte(index)})
+		outcome := c.Call(ctx, Request{Kind: typed.ShardKind, ID: shard, Method: typed.RefreshIndexMethod, Data: []byte(index)})
 		if outcome.Status != durablepb.Outcome_OK {
 			return outcome
 		}
@@ -42,13 +27,13 @@ func (c *Caller) RefreshIndex(ctx context.Context, index string) (failure *durab
 func (c *Caller) IndexStatus(ctx context.Context, index string) (s inspect.Index, failure *durablepb.Outcome) {
 	var mu sync.Mutex
 	failure = c.eachShard(ctx, func(ctx context.Context, shard string) *durablepb.Outcome {
-		outcome := c.Call(ctx, Request{Kind: ShardKind, ID: shard, Method: IndexProgressQuery, Data: []byte(index), Query: true})
+		outcome := c.Call(ctx, Request{Kind: typed.ShardKind, ID: shard, Method: typed.IndexProgressQuery, Data: []byte(index), Query: true})
 		if outcome.Status != durablepb.Outcome_OK {
 			return outcome
 		}
 		var p durablepb.IndexProgress
 		if err := proto.Unmarshal(outcome.Result, &p); err != nil {
-			return Failed(err)
+			return typed.Failed(err)
 		}
 		mu.Lock()
 		defer mu.Unlock()
@@ -60,11 +45,11 @@ func (c *Caller) IndexStatus(ctx context.Context, index string) (s inspect.Index
 
 func addProgress(s *inspect.Index, p *durablepb.IndexProgress) {
 	s.Shards++
-	if IsBackfilled(p) {
+	if typed.IsBackfilled(p) {
 		s.Finished++
 	}
 	s.Visited += p.Visited
-	s.Skipped += CountSkipped(p)
+	s.Skipped += typed.CountSkipped(p)
 	ids := append(s.SkippedIDs, p.Skipped...)
 	slices.Sort(ids)
 	s.SkippedIDs = ids[:min(len(ids), inspect.MaxSkippedIDs)]

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 type horizonKey struct{}
@@ -20,7 +21,7 @@ type horizon struct {
 // WithHorizon returns the context for an attempt of a stored task. Calls that are made with it carry
 // the time until which the task is retried, so that their idempotency keys outlast the retries. Calls to
 // its own entity also name the task, so that they cannot follow its purge.
-func (t *Task) WithHorizon(ctx context.Context, entity shardstate.Key, in *durablepb.Invocation) context.Context {
+func WithHorizon(ctx context.Context, t *typed.Task, entity shardstate.Key, in *durablepb.Invocation) context.Context {
 	end := shardstate.Nanos(time.Unix(0, in.Since).Add(t.GiveUpAfter).Add(t.AttemptTimeout))
 	return context.WithValue(ctx, horizonKey{}, horizon{in.Since, end, entity, in.TaskKey})
 }

@@ -1,32 +1,14 @@
-package typed
+package caller
 
 import (
 	"context"
-	"strconv"
 	"sync"
 
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
-
-// slotIDs holds, for each slot, the lowest number whose decimal text is in that slot.
-var slotIDs = sync.OnceValue(func() []int32 {
-	ids := make([]int32, slots.Count)
-	for n, found := int32(1), 0; found < slots.Count; n++ {
-		if slot := slots.Of(strconv.Itoa(int(n))); ids[slot] == 0 {
-			ids[slot] = n
-			found++
-		}
-	}
-	return ids
-})
-
-// ShardEntity returns the id of a shard's entity of [ShardKind].
-func ShardEntity(shard, shards int) string {
-	return strconv.Itoa(int(slotIDs()[shard*slots.Count/shards]))
-}
 
 // A scan requests the first pages of up to maxShardsAhead shards before it needs them. It requests fewer if
 // pages like the largest one so far would exceed maxBytesAhead.
@@ -38,7 +20,7 @@ type scannedPage struct {
 	failure *durablepb.Outcome
 }
 
-// Scan runs a query of [ShardKind] on every shard, page by page, until yield returns false. yield also
+// Scan runs a query of [typed.ShardKind] on every shard, page by page, until yield returns false. yield also
 // gets the id of the shard's entity. Scan returns the outcome of a page that failed, or nil.
 func (c *Caller) Scan(ctx context.Context, query, kind string, yield func(shard string, e *durablepb.Entity) bool) *durablepb.Outcome {
 	var reads sync.WaitGroup
@@ -57,14 +39,14 @@ func (c *Caller) Scan(ctx context.Context, query, kind string, yield func(shard 
 	for shard, shards, largest := 0, 1, 1; shard < shards; {
 		// The window opens gradually, because the caller may want only a few entities.
 		for len(ahead) < min(shards-shard, 1+2*shard, maxShardsAhead, 1+maxBytesAhead/largest) {
-			ahead = append(ahead, request(ShardEntity(shard+len(ahead), shards), ""))
+			ahead = append(ahead, request(typed.ShardEntity(shard+len(ahead), shards), ""))
 		}
-		id, next, last := ShardEntity(shard, shards), <-ahead[0], ""
+		id, next, last := typed.ShardEntity(shard, shards), <-ahead[0], ""
 		if next.failure != nil {
 			return next.failure
 		}
 		if err := ctx.Err(); err != nil {
-			return Refused("%v", err)
+			return typed.Refused("%v", err)
 		}
 		largest = max(largest, proto.Size(next.page))
 		for _, e := range next.page.Entities {
@@ -85,7 +67,7 @@ func (c *Caller) Scan(ctx context.Context, query, kind string, yield func(shard 
 	return nil
 }
 
-// Page runs a query of [ShardKind] once.
+// Page runs a query of [typed.ShardKind] once.
 func (c *Caller) Page(ctx context.Context, query, shard string, request *durablepb.List) (page *durablepb.Page, failure *durablepb.Outcome) {
 	page = new(durablepb.Page)
 	if failure := c.queryShard(ctx, query, shard, request, page); failure != nil {

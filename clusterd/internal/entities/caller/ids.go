@@ -1,43 +1,16 @@
-package typed
+package caller
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"math"
 	"slices"
 	"sync"
 
-	"google.golang.org/protobuf/proto"
-
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
-
-// idsQuery is a query of [ShardKind], which takes an IDRange and returns an IDPage.
-const idsQuery = "ids"
-
-// NewIDsQuery returns the method of [ShardKind] that serves [Caller.IDs].
-func NewIDsQuery() *Method {
-	return &Method{Name: idsQuery, Role: Query, ReadsShard: true, Run: listIDs}
-}
-
-func listIDs(t *Turn) *durablepb.Outcome {
-	want := new(durablepb.IDRange)
-	if err := cmp.Or(proto.Unmarshal(t.In.Request, want), checkRange(want)); err != nil {
-		return BadCall(err)
-	}
-	want.Limit = min(max(want.Limit, 1), shardstate.MaxPageIDs)
-	page, err := t.Shard.TypedIDs(t.Context, want)
-	if err != nil {
-		return Refused("list the IDs: %v", err)
-	}
-	return OK(shardstate.Marshal(page))
-}
-
-func checkRange(r *durablepb.IDRange) error {
-	return cmp.Or(CheckName(DeclaredName(r.Kind)), CheckText("prefix", cmp.Or(r.Prefix, "-")), CheckText("entity id", cmp.Or(r.After, "-")))
-}
 
 // A listing begins with small pages, because its caller may want only a few IDs. They grow until those of
 // all shards together have idsPerRound.
@@ -47,8 +20,8 @@ const firstPageIDs, idsPerRound = 16, 32 << 10
 // the shards concurrently, and yields nothing until all have replied. It returns the outcome of a page that
 // failed, or nil.
 func (c *Caller) IDs(ctx context.Context, kind, prefix, after string, yield func(id string) bool) *durablepb.Outcome {
-	if err := checkRange(&durablepb.IDRange{Kind: kind, Prefix: prefix, After: after}); err != nil {
-		return BadCall(err)
+	if err := typed.CheckIDRange(&durablepb.IDRange{Kind: kind, Prefix: prefix, After: after}); err != nil {
+		return typed.BadCall(err)
 	}
 	m := idMerger{after: after, limit: firstPageIDs, shards: map[string]*durablepb.IDPage{}}
 	refill := func(ctx context.Context, shard string) *durablepb.Outcome {
@@ -57,7 +30,7 @@ func (c *Caller) IDs(ctx context.Context, kind, prefix, after string, yield func
 			return nil
 		}
 		page := new(durablepb.IDPage)
-		failure := c.queryShard(ctx, idsQuery, shard, &durablepb.IDRange{Kind: kind, Prefix: prefix, After: after, Limit: uint32(m.limit)}, page)
+		failure := c.queryShard(ctx, typed.IDsQuery, shard, &durablepb.IDRange{Kind: kind, Prefix: prefix, After: after, Limit: uint32(m.limit)}, page)
 		m.add(shard, page)
 		return failure
 	}
@@ -68,7 +41,7 @@ func (c *Caller) IDs(ctx context.Context, kind, prefix, after string, yield func
 		page := m.take()
 		for _, id := range page.Ids {
 			if err := ctx.Err(); err != nil {
-				return Refused("%v", err)
+				return typed.Refused("%v", err)
 			}
 			if !yield(id) {
 				return nil

@@ -1,9 +1,10 @@
-package typed
+package caller
 
 import (
 	"context"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // ResultGate waits until its user has memory for a result with this encoded size.
@@ -31,8 +32,8 @@ func admitResult(ctx context.Context, r Request, outcome *durablepb.Outcome) *du
 	case err == nil:
 		return outcome
 	case r.Query:
-		return Refused("%v", err)
+		return typed.Refused("%v", err)
 	default:
-		return Errorf(durablepb.Outcome_UNKNOWN, "the call succeeded, but its result was discarded: %v", err)
+		return typed.Errorf(durablepb.Outcome_UNKNOWN, "the call succeeded, but its result was discarded: %v", err)
 	}
 }

@@ -1,21 +1,12 @@
-package typed
+package caller
 
 import (
 	"encoding/base64"
 	"encoding/binary"
 	"fmt"
-	"hash/fnv"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
-
-// PositionOf returns the position of an event. After a restore or a failover another event may get the
-// same number, but hardly in the same microsecond.
-func PositionOf(id string, number uint64, time int64) *durablepb.EventPosition {
-	h := fnv.New64a()
-	fmt.Fprint(h, number, time, " ", id)
-	return &durablepb.EventPosition{Number: number, Checksum: max(h.Sum64(), 1)}
-}
 
 // origin is the position of a reader that has found a history empty. It is valid until the history is full,
 // after which the first events may have been dropped. It is never modified, or sent to the entity.

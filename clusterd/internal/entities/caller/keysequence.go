@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // WithKeySequences returns a context in which one idempotency key covers several writes to an entity. The
@@ -57,15 +58,15 @@ func (s *keySequence) call(ctx context.Context, c *Caller, r Request) *durablepb
 	case s.lock <- struct{}{}:
 		defer func() { <-s.lock }()
 	case <-ctx.Done():
-		return Refused("%v", ctx.Err())
+		return typed.Refused("%v", ctx.Err())
 	}
 	outcome := c.retry(ctx, s.numbered(r))
-	if s.rejected && IsKeyReused(outcome) {
+	if s.rejected && typed.IsKeyReused(outcome) {
 		s.advance()
 		outcome = c.retry(ctx, s.numbered(r))
 	}
 	switch {
-	case outcome.Status == durablepb.Outcome_OK, IsPurgedKey(outcome):
+	case outcome.Status == durablepb.Outcome_OK, typed.IsPurgedKey(outcome):
 		s.advance()
 	case outcome.Status == durablepb.Outcome_REJECTED:
 		s.rejected = true

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // PauseForRebuild begins a rebuild whose results an operator clears. [Caller.StartRebuild] continues it.
@@ -29,28 +30,28 @@ func (c *Caller) StartRebuild(ctx context.Context, name string) (failure *durabl
 	}
 	switch {
 	case !paused:
-		return BadCall(errors.New("no rebuild has paused the projection"))
+		return typed.BadCall(errors.New("no rebuild has paused the projection"))
 	case len(builds) > 1:
-		return BadCall(errors.New("the rebuild has paused only some shards: begin it again, and then clear the results again"))
+		return typed.BadCall(errors.New("the rebuild has paused only some shards: begin it again, and then clear the results again"))
 	}
 	return c.eachShard(ctx, func(ctx context.Context, shard string) (failure *durablepb.Outcome) {
 		if s := shards[shard]; s.GetPaused() {
 			request := &durablepb.ProjectionRequest{Name: name, Build: s.Build}
 			if failure = c.awaitPaused(ctx, shard, request); failure == nil {
-				_, failure = c.changeShard(ctx, ResumeMethod, shard, request)
+				_, failure = c.changeShard(ctx, typed.ResumeMethod, shard, request)
 			}
 		}
 		return failure
 	})
 }
 
-// SkipRecord makes a projection continue after a [FailingRecord]. It refuses any other record.
+// SkipRecord makes a projection continue after a [typed.FailingRecord]. It refuses any other record.
 func (c *Caller) SkipRecord(ctx context.Context, name, kind, id string, number uint64) (failure *durablepb.Outcome) {
-	if err := cmp.Or(CheckText("projection name", name), CheckText("kind", kind), CheckText("entity id", id)); err != nil {
-		return BadCall(err)
+	if err := cmp.Or(typed.CheckText("projection name", name), typed.CheckText("kind", kind), typed.CheckText("entity id", id)); err != nil {
+		return typed.BadCall(err)
 	}
 	record := &durablepb.RecordName{Kind: shardstate.TypedPrefix + kind, Id: id, Number: number}
-	_, failure = c.changeShard(ctx, SkipMethod, id, &durablepb.ProjectionRequest{Name: name, Skip: record})
+	_, failure = c.changeShard(ctx, typed.SkipMethod, id, &durablepb.ProjectionRequest{Name: name, Skip: record})
 	return failure
 }
 
@@ -66,7 +67,7 @@ func (c *Caller) RetryProjection(ctx context.Context, name string) (shards int, 
 		if statuses[shard].GetError() == "" {
 			return nil
 		}
-		result, failure := c.changeShard(ctx, RestartMethod, shard, &durablepb.ProjectionRequest{Name: name})
+		result, failure := c.changeShard(ctx, typed.RestartMethod, shard, &durablepb.ProjectionRequest{Name: name})
 		if len(result) > 0 {
 			retried.Add(1)
 		}
@@ -84,7 +85,7 @@ func (c *Caller) shardStatuses(ctx context.Context, name string) (all map[string
 		}
 	})
 	if failure == nil && len(all) == 0 {
-		failure = BadCall(errNoProjection)
+		failure = typed.BadCall(errNoProjection)
 	}
 	return all, failure
 }

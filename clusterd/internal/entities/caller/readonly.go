@@ -1,9 +1,10 @@
-package typed
+package caller
 
 import (
 	"context"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 type readOnlyKey struct{}
@@ -14,6 +15,6 @@ func WithReadOnly(ctx context.Context) context.Context {
 }
 
 // writeForbidden is not a bad call, because the program is at fault and not its client.
-var writeForbidden = Errorf(durablepb.Outcome_INVALID, "the function of entityhttp.Read must not write: use entityhttp.Call")
+var writeForbidden = typed.Errorf(durablepb.Outcome_INVALID, "the function of entityhttp.Read must not write: use entityhttp.Call")
 
 func isReadOnly(ctx context.Context) bool { return ctx.Value(readOnlyKey{}) != nil }

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"cmp"
@@ -14,12 +14,10 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/slots"
 )
-
-// MaxCallTime is the longest time for which a call is retried.
-const MaxCallTime = time.Minute
 
 // An attempt's timeout, and the pause after a refusal, double between these bounds.
 const (
@@ -29,12 +27,11 @@ const (
 
 // Caller makes the calls of one actor system. It is safe for concurrent use.
 type Caller struct {
+	typed.Clock
 	sys    *actor.System
 	window *window
-	// Skew is added to the system's clock, as a caller and as a primary. Tests set it.
-	Skew atomic.Int64
 	// Hosted is the application that the system hosts, or nil.
-	Hosted atomic.Pointer[Application]
+	Hosted atomic.Pointer[typed.Application]
 	// Paused marks the shards that a stopping node does not wait for, or is nil. Their calls are not retried.
 	Paused atomic.Pointer[[]bool]
 
@@ -47,18 +44,12 @@ type Caller struct {
 	offsets []int64
 }
 
-// CallerOf returns the system's caller.
-func CallerOf(sys *actor.System) *Caller {
+// Of returns the system's caller.
+func Of(sys *actor.System) *Caller {
 	return inbox.Shared(sys.Proto(), "$entity.caller", func() *Caller {
 		return &Caller{sys: sys, window: newWindow(), deployment: deployment{asking: make(chan struct{}, 1)}}
 	})
 }
-
-// Now returns the local time in nanoseconds since 1970.
-func (c *Caller) Now() int64 { return time.Now().UnixNano() + c.Skew.Load() }
-
-// Wall adds the skew to a reading of the clock.
-func (c *Caller) Wall(t time.Time) time.Time { return t.Add(time.Duration(c.Skew.Load())) }
 
 // Request describes a call. durablepb.Call describes the fields.
 type Request struct {
@@ -72,10 +63,10 @@ type Request struct {
 }
 
 func (r Request) check() error {
-	if len(r.Data) > MaxBytes {
-		return fmt.Errorf("the request has %d bytes; the limit is %d", len(r.Data), MaxBytes)
+	if len(r.Data) > typed.MaxBytes {
+		return fmt.Errorf("the request has %d bytes; the limit is %d", len(r.Data), typed.MaxBytes)
 	}
-	return CheckIdentity(r.Identity)
+	return typed.CheckIdentity(r.Identity)
 }
 
 // Call makes attempts until one has a final outcome, ctx ends, or MaxCallTime has passed. The call
@@ -97,9 +88,9 @@ func (c *Caller) Call(ctx context.Context, r Request) *durablepb.Outcome {
 
 func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 	if err := r.check(); err != nil {
-		return BadCall(err)
+		return typed.BadCall(err)
 	}
-	end := time.Now().Add(MaxCallTime)
+	end := time.Now().Add(typed.MaxCallTime)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(end) {
 		end = deadline
 	}
@@ -138,13 +129,13 @@ func (c *Caller) retry(ctx context.Context, r Request) *durablepb.Outcome {
 	}
 	switch {
 	case outcome == nil:
-		return Refused("%v", cmp.Or(ctx.Err(), context.DeadlineExceeded))
+		return typed.Refused("%v", cmp.Or(ctx.Err(), context.DeadlineExceeded))
 	case previous != nil && !r.Query:
-		return Errorf(durablepb.Outcome_UNKNOWN, "%s", outcome.Text)
+		return typed.Errorf(durablepb.Outcome_UNKNOWN, "%s", outcome.Text)
 	case outcome.Status == durablepb.Outcome_INVALID, outcome.Status == durablepb.Outcome_REFUSED:
 		return outcome
 	}
-	return Refused("%s", outcome.Text)
+	return typed.Refused("%s", outcome.Text)
 }
 
 func (c *Caller) paused(id string) bool {
@@ -199,7 +190,7 @@ func (c *Caller) attempt(ctx context.Context, r Request, call *durablepb.Call, t
 	}
 	c.adjustClock(r.ID, reply, sentAt)
 	if c.awaitsDeployment(ctx, r, reply.Outcome) {
-		return &durablepb.Reply{Outcome: Refused("%s", reply.Outcome.Text)}, false
+		return &durablepb.Reply{Outcome: typed.Refused("%s", reply.Outcome.Text)}, false
 	}
 	return reply, false
 }
@@ -211,17 +202,17 @@ const answerLostCode = "$answer-lost"
 func unanswered(err error) (outcome *durablepb.Outcome, stopped bool) {
 	switch {
 	case errors.Is(err, actor.ErrAnswerLost):
-		outcome = Errorf(durablepb.Outcome_UNKNOWN, "%v", err)
+		outcome = typed.Errorf(durablepb.Outcome_UNKNOWN, "%v", err)
 		outcome.Code = answerLostCode
 		return outcome, false
 	case errors.Is(err, actor.ErrClosed):
-		return Refused("this node or client has stopped"), true
+		return typed.Refused("this node or client has stopped"), true
 	case errors.Is(err, actor.ErrNoActor), errors.Is(err, actor.ErrNotPortable):
-		return Refused("%v (does every node have entity.Host or durable.Proxy?)", err), false
+		return typed.Refused("%v (does every node have entity.Host or durable.Proxy?)", err), false
 	case errors.Is(err, actor.ErrMailboxFull):
-		return Refused("%v", err), false
+		return typed.Refused("%v", err), false
 	}
-	return Errorf(durablepb.Outcome_UNKNOWN, "%v", err), false
+	return typed.Errorf(durablepb.Outcome_UNKNOWN, "%v", err), false
 }
 
 func (c *Caller) acquire(id string) *session {
@@ -264,4 +255,12 @@ func (c *Caller) adjustClock(id string, reply *durablepb.Reply, sentAt int64) {
 	}
 	offset := &c.offsets[shardOf(id, shards)]
 	*offset = clamp(*offset)
+}
+
+// GuardedKind returns a kind by its stored name if this system hosts it with guards, and otherwise nil.
+func (c *Caller) GuardedKind(name string) *typed.Kind {
+	if app := c.Hosted.Load(); app != nil && app.Kinds[name] != nil && app.Kinds[name].Guarded {
+		return app.Kinds[name]
+	}
+	return nil
 }

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"bytes"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/heldread"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 const (
@@ -15,8 +16,6 @@ const (
 	heldTimeout = heldread.MaxHold + 2*time.Second
 	// lostResultBytes is the assumed size of a result that a full send queue has dropped.
 	lostResultBytes = 256 << 10
-	// HeldReadsFullCode marks the refusal of a node that holds as many reads as it may.
-	HeldReadsFullCode = "$held-reads-full"
 )
 
 var emptyDigest = heldread.Digest(nil)
@@ -59,7 +58,7 @@ func (c *Caller) newPoller(r Request) *poller {
 func (p *poller) next(ctx context.Context) (outcome *durablepb.Outcome) {
 	defer func() { notifyObserver(ctx, p.request, outcome) }()
 	if err := p.request.check(); err != nil {
-		return BadCall(err)
+		return typed.BadCall(err)
 	}
 	p.caller.window.join()
 	defer p.caller.window.leave()
@@ -87,7 +86,7 @@ func (p *poller) next(ctx context.Context) (outcome *durablepb.Outcome) {
 	if refusal != nil {
 		return refusal
 	}
-	return Refused("%v", ctx.Err())
+	return typed.Refused("%v", ctx.Err())
 }
 
 // read makes one held read, and fetches its result if that is large. refusal is that of the previous
@@ -95,7 +94,7 @@ func (p *poller) next(ctx context.Context) (outcome *durablepb.Outcome) {
 func (p *poller) read(ctx context.Context, refusal *durablepb.Outcome) (reply *durablepb.Reply, final bool) {
 	_ = passGate(ctx, 0)
 	hold := &durablepb.Hold{MaxBytes: uint32(p.caller.window.allowance())}
-	if refusal.GetCode() == HeldReadsFullCode && time.Since(p.polled) >= heldread.MaxHold {
+	if refusal.GetCode() == typed.HeldReadsFullCode && time.Since(p.polled) >= heldread.MaxHold {
 		p.polled = time.Now() // a read without a digest does not wait, so a full node accepts it
 	} else {
 		hold.Version, hold.Digest = p.version, p.digest
@@ -105,17 +104,17 @@ func (p *poller) read(ctx context.Context, refusal *durablepb.Outcome) (reply *d
 		reply.ResultBytes = lostResultBytes
 	}
 	for reply.ResultBytes > 0 {
-		reply, final = p.fetch(ctx, int(min(reply.ResultBytes, MaxBytes)))
+		reply, final = p.fetch(ctx, int(min(reply.ResultBytes, typed.MaxBytes)))
 	}
 	switch {
 	case reply.Outcome.Code == answerLostCode:
-		reply.Outcome = Refused("%s", reply.Outcome.Text)
+		reply.Outcome = typed.Refused("%s", reply.Outcome.Text)
 	case reply.Outcome.Status == durablepb.Outcome_UNKNOWN:
 		reply = p.afterSilence(ctx)
 	case reply.Unchanged && hold.Digest == nil && !p.slow: // the reader still waits for its first evaluation
 		p.outage.begin(p.polled)
 		if p.outage.tooLong() {
-			return &durablepb.Reply{Outcome: Refused("too many live reads of the entity wait for their queries")}, true
+			return &durablepb.Reply{Outcome: typed.Refused("too many live reads of the entity wait for their queries")}, true
 		}
 	}
 	return reply, final
@@ -124,13 +123,13 @@ func (p *poller) read(ctx context.Context, refusal *durablepb.Outcome) (reply *d
 // fetch reads the current result once the reader has memory for it, and the window has room.
 func (p *poller) fetch(ctx context.Context, size int) (reply *durablepb.Reply, final bool) {
 	if err := passGate(ctx, size); err != nil {
-		return &durablepb.Reply{Outcome: Refused("%v", err)}, true
+		return &durablepb.Reply{Outcome: typed.Refused("%v", err)}, true
 	}
 	waiting, cancel := p.outage.limit(ctx)
 	defer cancel()
 	limit, err := p.caller.window.reserve(waiting, size)
 	if err != nil {
-		return &durablepb.Reply{Outcome: Refused("too many live reads are fetching large results")}, true
+		return &durablepb.Reply{Outcome: typed.Refused("too many live reads are fetching large results")}, true
 	}
 	defer p.caller.window.release(limit)
 	for {
@@ -173,7 +172,7 @@ func (p *poller) afterSilence(ctx context.Context) *durablepb.Reply {
 	}
 	if !p.slow {
 		p.slow = true
-		return &durablepb.Reply{Outcome: OK(nil), Unchanged: true}
+		return &durablepb.Reply{Outcome: typed.OK(nil), Unchanged: true}
 	}
 	outcome := p.caller.retry(ctx, p.request)
 	if outcome.Status == durablepb.Outcome_OK {
@@ -185,7 +184,7 @@ func (p *poller) afterSilence(ctx context.Context) *durablepb.Reply {
 // probeOf returns a query for the same entity that runs no user code and has no result. Its position is
 // malformed, so the primary answers that it is invalid.
 func probeOf(r Request) Request {
-	return Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Data: []byte{0}, Query: true}
+	return Request{Kind: r.Kind, ID: r.ID, Method: typed.EventsQuery, Data: []byte{0}, Query: true}
 }
 
 // accept records a successful reply, and reports whether it has a new result.

@@ -1,4 +1,4 @@
-package typed
+package caller
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
 // EventRange selects events of one entity.
@@ -43,7 +44,7 @@ func (t Tracker) report(p *durablepb.EventPosition) {
 	}
 }
 
-var overflowed = &durablepb.Outcome{Status: durablepb.Outcome_FAILED, Code: GapCode, Text: "the history was empty and then full, so its first events may be missing"}
+var overflowed = &durablepb.Outcome{Status: durablepb.Outcome_FAILED, Code: typed.GapCode, Text: "the history was empty and then full, so its first events may be missing"}
 
 // Events reads the events that the identity of ctx may see, until yield returns false. It returns the
 // failure that has ended the sequence, or nil.
@@ -109,12 +110,12 @@ func (c *Caller) isFull(ctx context.Context, rest EventRange, page *durablepb.Ev
 // an identity, it reads from the shard without loading the entity.
 func (c *Caller) VisibleHistory(ctx context.Context, kind, id string, yield func(*durablepb.FeedEntry) bool) (failure *durablepb.Outcome) {
 	after := new(durablepb.EventPosition)
-	if IdentityOf(ctx) == nil {
+	if typed.IdentityOf(ctx) == nil {
 		failure = c.History(ctx, id, &durablepb.HistoryRequest{Kind: kind}, func(e *durablepb.FeedEntry) bool {
 			after.Number = e.Number
 			return yield(e)
 		})
-		if failure.GetCode() != GuardedCode {
+		if failure.GetCode() != typed.GuardedCode {
 			return failure
 		}
 	}
@@ -128,7 +129,7 @@ type eventPager struct {
 }
 
 func (c *Caller) newEventPager(ctx context.Context, r EventRange) *eventPager {
-	return &eventPager{r, c.newPoller(Request{Kind: r.Kind, ID: r.ID, Method: EventsQuery, Identity: IdentityOf(ctx)})}
+	return &eventPager{r, c.newPoller(Request{Kind: r.Kind, ID: r.ID, Method: typed.EventsQuery, Identity: typed.IdentityOf(ctx)})}
 }
 
 // next returns the next page. With Follow, it waits for events if the previous page was the last one.
@@ -149,7 +150,7 @@ func (e *eventPager) next(ctx context.Context) (_ *durablepb.EventPage, failure 
 	}
 	page := new(durablepb.EventPage)
 	if err := proto.Unmarshal(outcome.Result, page); err != nil {
-		return nil, Failed(err)
+		return nil, typed.Failed(err)
 	}
 	e.After = cmp.Or(page.End, e.After)
 	switch {
@@ -164,4 +165,28 @@ func (e *eventPager) next(ctx context.Context) (_ *durablepb.EventPage, failure 
 		p.digest = emptyDigest // at this version, nothing follows the new position
 	}
 	return page, nil
+}
+
+// History reads an entity's history page by page, until yield returns false. It returns the outcome of
+// a page that failed, or nil.
+func (c *Caller) History(ctx context.Context, id string, request *durablepb.HistoryRequest, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
+	if err := typed.CheckText("entity id", id); err != nil {
+		return typed.BadCall(err)
+	}
+	request = proto.CloneOf(request)
+	for {
+		var page durablepb.HistoryPage
+		if failure := c.queryShard(ctx, typed.HistoryQuery, id, request, &page); failure != nil {
+			return failure
+		}
+		for _, e := range page.Events {
+			request.After = e.Number
+			if !yield(e) {
+				return nil
+			}
+		}
+		if !page.More {
+			return nil
+		}
+	}
 }
