@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/tickgrid"
 )
 
 const (
@@ -22,11 +23,9 @@ const (
 // disks fail together stay. It returns when the node has stopped.
 func (h *Handler) leaveIfDiskFails() {
 	var safeSince time.Time
-	tick := time.NewTicker(diskCheckInterval)
-	defer tick.Stop()
 	for {
 		select {
-		case <-tick.C:
+		case <-time.After(tickgrid.Wait(time.Now(), diskCheckInterval)):
 		case <-h.node.Done():
 			return
 		}

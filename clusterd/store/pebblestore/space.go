@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/tickgrid"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -94,7 +95,7 @@ func (se *session) monitor(changed <-chan struct{}) {
 	for {
 		select {
 		case <-changed:
-		case <-time.After(reclaimInterval): // Pebble updates some metrics after the event
+		case <-time.After(tickgrid.Wait(time.Now(), reclaimInterval)): // Pebble updates some metrics after the event
 		case <-se.guard.stopped.Done():
 			return
 		}
@@ -129,7 +130,7 @@ func (se *session) reclaim() {
 				se.reclaimed.Store(false)
 			}
 		}
-		pause = max(reclaimInterval, 2*time.Since(start))
+		pause = max(tickgrid.Wait(time.Now(), reclaimInterval), 2*time.Since(start))
 	}
 }
 

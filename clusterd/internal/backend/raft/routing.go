@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/tickgrid"
 )
 
 // This file exchanges routes with the other nodes, and passes them to the router. The released messages
@@ -113,7 +114,7 @@ func (dr *Driver) rebroadcastIfDue(now time.Time) {
 	if now.Before(dr.nextRouteBroadcast) {
 		return
 	}
-	dr.nextRouteBroadcast = now.Add(routeBroadcastInterval)
+	dr.nextRouteBroadcast = tickgrid.Next(now, routeBroadcastInterval)
 	dr.broadcastOwnRoutes()
 	if dr.status.Fault == layout.ErrForeignStore {
 		dr.broadcastForeign()

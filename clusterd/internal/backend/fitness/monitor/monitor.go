@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/tickgrid"
 )
 
 const (
@@ -133,7 +134,7 @@ func (m *Monitor) Tick(now time.Time) time.Time {
 		return time.Time{}
 	}
 	if probe.Verdict != m.announced || !now.Before(m.nextProbe) {
-		m.announced, m.nextProbe = probe.Verdict, now.Add(probeInterval)
+		m.announced, m.nextProbe = probe.Verdict, tickgrid.Next(now, probeInterval)
 		payload := probe.Encode()
 		for _, peer := range peers {
 			m.node.ServiceHandle().Post(peer, serviceName, payload)
