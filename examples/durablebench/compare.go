@@ -41,8 +41,8 @@ func compare(ctx context.Context, o *options, out io.Writer) error {
 		fmt.Fprintf(out, "%d entities of %d bytes", o.entities, o.size)
 	}
 	fmt.Fprintf(out, ", medians of %d × %v.\n\n", o.rounds, o.duration)
-	fmt.Fprintln(out, "| load | system | ops/s [lowest–highest] | ratio | p50 ms | p99 ms | max ms | server CPU µs | caller CPU µs | disk bytes | flushes | failed |")
-	fmt.Fprintln(out, "|---|---|"+strings.Repeat("---:|", 10))
+	fmt.Fprintln(out, "| load | system | ops/s [lowest–highest] | ratio | p50 ms | p99 ms | max ms | server CPU µs | caller CPU µs | allocations | disk bytes | flushes | failed |")
+	fmt.Fprintln(out, "|---|---|"+strings.Repeat("---:|", 11))
 	for _, l := range o.loads {
 		able := slices.DeleteFunc(slices.Clone(systems), func(s *system) bool { return !workload.Supports(s.spec.name, l.op) })
 		if err := compareLoad(ctx, o, l, able, out); err != nil {
@@ -108,13 +108,14 @@ func printRow(out io.Writer, l load, name spec, rs, first []result) {
 	for _, r := range rs {
 		worst, failed = max(worst, r.worst), failed+r.failed
 	}
-	fmt.Fprintf(out, "| %v | %s | %.0f [%.0f–%.0f] | %.2f | %.2f | %.1f | %.0f | %.0f | %.0f | %.0f | %.2f | %d |\n",
+	fmt.Fprintf(out, "| %v | %s | %.0f [%.0f–%.0f] | %.2f | %.2f | %.1f | %.0f | %.0f | %.0f | %.0f | %.0f | %.2f | %d |\n",
 		l, name, rates[len(rs)/2], rates[0], rates[len(rs)-1],
 		median(func(i int) float64 { return rs[i].rate / first[i].rate }),
 		median(func(i int) float64 { return rs[i].p50 }),
 		median(func(i int) float64 { return rs[i].p99 }), worst,
 		median(func(i int) float64 { return rs[i].serverCPU }),
 		median(func(i int) float64 { return rs[i].callerCPU }),
+		median(func(i int) float64 { return rs[i].allocations }),
 		median(func(i int) float64 { return rs[i].diskBytes }),
 		median(func(i int) float64 { return rs[i].flushes }), failed)
 }

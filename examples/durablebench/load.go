@@ -47,6 +47,7 @@ type result struct {
 	p50, p99, worst      float64 // ms
 	serverCPU, callerCPU float64 // µs per operation
 	diskBytes, flushes   float64 // per operation, over all replicas
+	allocations          float64 // per operation, of all servers
 	done, failed         int
 }
 
@@ -104,13 +105,16 @@ func (s *system) measure(ctx context.Context, l load) result {
 	end := sync.OnceValue(func() time.Time { return time.Now().Add(s.duration) })
 	writes := shareOfWrites[l.op]
 	next := func() (int, bool) { return rand.IntN(s.entities), time.Now().Before(end()) }
-	return s.drive(ctx, l.callers, next, func(caller int, id string) error {
+	allocated := s.allocations(ctx)
+	r := s.drive(ctx, l.callers, next, func(caller int, id string) error {
 		if rand.Float64() < writes {
 			return s.client.write(ctx, caller, id, s.newState())
 		}
 		_, err := s.readWhole(ctx, caller, id)
 		return err
 	})
+	r.allocations = (s.allocations(ctx) - allocated) / float64(max(r.done, 1))
+	return r
 }
 
 func (s *system) readWhole(ctx context.Context, caller int, id string) ([]byte, error) {

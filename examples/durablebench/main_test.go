@@ -54,7 +54,7 @@ func TestRowHasMedianOfPerRoundRatios(t *testing.T) {
 	printRow(&out, load{"write", 1}, spec{text: "pando"},
 		[]result{{rate: 30, worst: 9, failed: 1}, {rate: 10}, {rate: 20, failed: 2}},
 		[]result{{rate: 10}, {rate: 2}, {rate: 40}})
-	if want := "| write/1 | pando | 20 [10–30] | 3.00 | 0.00 | 0.0 | 9 | 0 | 0 | 0 | 0.00 | 3 |\n"; out.String() != want {
+	if want := "| write/1 | pando | 20 [10–30] | 3.00 | 0.00 | 0.0 | 9 | 0 | 0 | 0 | 0 | 0.00 | 3 |\n"; out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}
 }
