@@ -6,7 +6,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/actor/memlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/mailbox"
 )
 
@@ -15,7 +15,7 @@ var errNoMemory = fmt.Errorf("%w: the actor has a backlog, and its process is ne
 // Memory returns the gauge by which the system refuses messages.
 //
 // It is for Pando's own packages.
-func (s *System) Memory() *memlimit.Gauge { return s.memory }
+func (s *System) Memory() *proclimit.Gauge { return s.memory }
 
 // MailboxLen returns a function that counts the messages that wait for a local actor, or for the local
 // target of an adapter. It returns nil for any other receiver.

@@ -7,7 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/remote/msgtype"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 // replyTarget is where the answer to a message goes: nowhere, to a pending ask, or to an actor.
@@ -87,7 +87,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 	case to.cell != nil:
 		(*process)(to.cell).sendAdmitted(nil, answer)
 	case to.asker != nil:
-		msgtype.Declare(reflect.TypeOf(answer)) // the ask, which names the type, may be in another process
+		plainjson.Declare(reflect.TypeOf(answer)) // the ask, which names the type, may be in another process
 		s.forgetDeferred(to.asker)
 		s.sendReply(to.asker, answer)
 	default:

@@ -12,7 +12,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/pando-go/pando/actor/memlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/throttle"
 )
@@ -34,7 +34,7 @@ const noHost = "nonhost"
 // Without GOMEMLIMIT, the limit on Linux is 90% of the memory of the container or machine. The system passes
 // it to [debug.SetMemoryLimit] once the heap grows large. In a testing/synctest bubble there is no limit.
 type System struct {
-	memory    *memlimit.Gauge
+	memory    *proclimit.Gauge
 	proto     *pa.ActorSystem
 	owned     bool // made by NewSystem, so Close stops protoactor's own actors too
 	small     bool // a copy, which shares what protoactor's Shutdown would close
@@ -115,7 +115,7 @@ func Adopt(ps *pa.ActorSystem, cfg Config) (*System, error) {
 
 func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 	s := &System{
-		proto: ps, owned: owned, small: cfg.Small, memory: memlimit.Process(),
+		proto: ps, owned: owned, small: cfg.Small, memory: proclimit.Memory(),
 		name: cfg.Name, address: cfg.Address, log: cfg.Logger, tracer: cfg.Tracer,
 		anonPrefix: anonPrefix(cfg.UID), tagKey: newTagKey(),
 

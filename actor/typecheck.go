@@ -6,7 +6,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/msgtype"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 // messageCodec is how the transport checks, encodes and decodes messages.
@@ -44,7 +44,7 @@ func (s *System) CheckType(msg any, declared bool) error {
 }
 
 // declare lets other nodes send a T to this process without its registration.
-func declare[T any]() { msgtype.Declare(reflect.TypeFor[T]()) }
+func declare[T any]() { plainjson.Declare(reflect.TypeFor[T]()) }
 
 // isConcrete reports whether all values of T have the type T.
 func isConcrete[T any]() bool {

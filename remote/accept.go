@@ -6,11 +6,11 @@ import (
 	"net"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/rawsocket"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/spin"
 	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 // inboundConns tracks the connections from other nodes. Remote.mu guards it.

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/remote/fdlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -180,7 +180,7 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "AckTimeout", &c.AckTimeout, 5*time.Second)
 	setDefault(&faults, "BackoffMin", &c.BackoffMin, 50*time.Millisecond)
 	setDefault(&faults, "BackoffMax", &c.BackoffMax, 2*time.Second)
-	files := fdlimit.Process()
+	files := proclimit.Files()
 	c.maxClientConns = cmp.Or(c.maxClientConns, c.MaxConns, files.ClusterClients())
 	setDefault(&faults, "MaxConns", &c.MaxConns, 4096)
 	setDefault(&faults, "MaxHandshakes", &c.MaxHandshakes, min(256, files.Handshakes()))

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/endpoint"
+	"github.com/pando-go/pando/remote/internal/rawsocket"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 // attempt is the result of a dial, before the handshake.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/remote/internal/endpoint"
+	"github.com/pando-go/pando/remote/internal/rawsocket"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 // outbound is a connection that this node opened, after its handshake. It is

@@ -9,8 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/remote/msgtype"
-	"github.com/pando-go/pando/remote/plainjson"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 // A plain message is one that no configured codec handles, and that is neither protobuf nor text nor bytes.
@@ -43,7 +42,7 @@ func (cs *codecs) encodePlain(b []byte, msg any) (typ string, _ []byte, err erro
 
 // declaredName returns the wire name of a type that is not registered.
 func (r *registry) declaredName(t reflect.Type) (string, error) {
-	declared := msgtype.Of(t)
+	declared := plainjson.DeclaredType(t)
 	switch {
 	case declared == nil:
 		return "", r.unregisteredError(t)
@@ -60,7 +59,7 @@ func (r *registry) plainType(name string) (reflect.Type, error) {
 	if t := r.codec.types[name]; t != nil {
 		return t, nil
 	}
-	declared := msgtype.Lookup(name)
+	declared := plainjson.DeclaredName(name)
 	switch {
 	case declared == nil:
 		return nil, fmt.Errorf("%w: no kind, topic, actor or ask of the receiving program has the type %q; "+
@@ -85,7 +84,7 @@ func (cs *codecs) checkType(msg any, declared bool) error {
 	r, t := currentRegistry(), reflect.TypeOf(msg)
 	var lossy error
 	if declared {
-		if lossy = msgtype.Declare(t).Check(); lossy == nil {
+		if lossy = plainjson.Declare(t).Check(); lossy == nil {
 			return nil
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pando-go/pando/remote/fdlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // connections tracks the open connections, oldest first. At the limit it closes an old one. Otherwise
@@ -29,7 +29,7 @@ func (l *connections) trackState(c net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
 		l.open = append(l.open, connection{Conn: c})
-		if len(l.open) <= min(maxConns, fdlimit.Process().Admin()) {
+		if len(l.open) <= min(maxConns, proclimit.Files().Admin()) {
 			return
 		}
 		oldest := l.evict()

@@ -5,7 +5,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/pando-go/pando/actor/memlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -31,7 +31,7 @@ func (m Memory) high() bool { return m.fraction() > 0.9 }
 func memoryOf(n *clusterd.Node) Memory {
 	var heap, machine Memory
 	heap.Used, heap.Limit = n.System().Memory().Reading()
-	machine.Used, machine.Limit = memlimit.Machine(os.DirFS("/"))
+	machine.Used, machine.Limit = proclimit.Machine(os.DirFS("/"))
 	if machine.fraction() > heap.fraction() {
 		return machine
 	}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/remote"
-	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 // A ping and its answer share the link with all other messages, and may take seconds. To
@@ -64,7 +63,7 @@ func (c *Client) watchConn(conn net.Conn, address string, err error) (net.Conn, 
 	if w := c.inflight.Load(); w != nil && w.address == address && !w.connected.Swap(true) {
 		w.silence.Reset(silenceTimeout)
 	}
-	return &watchedConn{rawsocket.New(conn), c, address}, nil
+	return &watchedConn{remote.RawSocket(conn), c, address}, nil
 }
 
 // watchedConn is a connection to a member whose reads restart the silence timeout.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
@@ -17,7 +18,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
-	"github.com/pando-go/pando/remote/msgtype"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -46,7 +46,7 @@ type Topic[M any] struct {
 // identifies a topic, so use it with one M only. If M is an interface, its implementations need
 // remote.RegisterType. A gateway decodes what it forwards, so its program must have a topic of type M too.
 func NewTopic[M any](name string) Topic[M] {
-	msgtype.Declare(reflect.TypeFor[M]())
+	plainjson.Declare(reflect.TypeFor[M]())
 	return Topic[M]{name: name}
 }
 

@@ -6,12 +6,12 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/remote/msgtype"
 )
 
 // serviceName is the name under which the services of all nodes find each other.
@@ -67,7 +67,7 @@ func (h hostService[M]) install(n node) error {
 	if h.kind.New == nil {
 		return fmt.Errorf("sharding: kind %q has no constructor", h.kind.Name)
 	}
-	msgtype.Declare(reflect.TypeFor[M]()) // the kind may be a literal
+	plainjson.Declare(reflect.TypeFor[M]()) // the kind may be a literal
 	opts, err := applyOptions(h.kind.Name, h.opts)
 	if err != nil {
 		return err

@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/internal/cli"
-	"github.com/pando-go/pando/remote/rawsocket"
+	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -183,7 +183,7 @@ func (s *server) admit(ctx context.Context, conn net.Conn) bool {
 		s.log.Warn("client connection refused: -max-clients reached", "from", conn.RemoteAddr(), "limit", s.limits.clients)
 		return false
 	}
-	c := newClient(s, rawsocket.New(conn))
+	c := newClient(s, remote.RawSocket(conn))
 	s.clients[c] = struct{}{}
 	s.running.Go(func() {
 		c.serve(ctx)

@@ -19,7 +19,7 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/resp"
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
-	"github.com/pando-go/pando/remote/rawsocket"
+	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/throttle"
 )
 
@@ -164,7 +164,7 @@ func (c countedConn) Close() error {
 
 // serveConn serves one connection on a goroutine of its own.
 func (s *server) serveConn(conn net.Conn) {
-	conn = countedConn{rawsocket.New(conn), sync.OnceFunc(func() { s.open.Add(-1) })}
+	conn = countedConn{remote.RawSocket(conn), sync.OnceFunc(func() { s.open.Add(-1) })}
 	c := &client{srv: s, from: conn.RemoteAddr().String(), id: s.ids.Add(1), since: time.Now()}
 	c.backlog = newBacklog(conn, int64(s.limits.output), func() {
 		s.log.Warn("client connection closed: it reads no replies, and its pipeline exceeds -client-output-buffer-limit",

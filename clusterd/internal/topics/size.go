@@ -6,7 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/remote/jsoncheck"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 // SizeOf estimates the memory that a queued message takes, in bytes.
@@ -42,7 +42,7 @@ func infoOf(t reflect.Type) *typeInfo {
 	if info, ok := typeInfos.Load(t); ok {
 		return info.(*typeInfo)
 	}
-	info := &typeInfo{plain: jsoncheck.Type(t, true) == nil}
+	info := &typeInfo{plain: plainjson.CheckType(t, true) == nil}
 	if t.Kind() == reflect.Struct {
 		for f := range t.Fields() {
 			if (f.IsExported() || f.Anonymous) && f.Tag.Get("json") != "-" {

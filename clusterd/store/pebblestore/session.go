@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/bloom"
 
-	"github.com/pando-go/pando/remote/fdlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // session is an open Pebble database. The store replaces it after a failed write.
@@ -86,7 +86,7 @@ func pebbleOptions(g *guard, cacheSize int64, damaged func(error), tablesChanged
 			},
 		},
 	}
-	if fdlimit.Process().IsLow() {
+	if proclimit.Files().IsLow() {
 		o.MaxOpenFiles = 74 // Pebble's minimum; its default is 1000
 	}
 	// The other levels inherit these. A compaction makes about two system calls per block.

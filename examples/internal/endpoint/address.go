@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/launcher"
-	"github.com/pando-go/pando/remote/fdlimit"
 )
 
 // Check refuses an address that is not HOST:PORT. The error names flagName.
@@ -111,6 +111,6 @@ func CheckFree(flagName string, addresses []string) error {
 
 // MaxClients caps the number of clients by the limit on open files, and reports whether all fit.
 func MaxClients(clients int) (most int, all bool) {
-	most = min(clients, fdlimit.Process().Clients())
+	most = min(clients, proclimit.Files().Clients())
 	return most, most == clients
 }

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"reflect"
 
-	"github.com/pando-go/pando/remote/jsoncheck"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 var (
@@ -23,4 +23,4 @@ var (
 func has(t, iface reflect.Type) bool { return reflect.PointerTo(t).Implements(iface) }
 
 // usesJSONMethod reports whether t has jsonMarshaler or jsonUnmarshaler, or its streaming form.
-func usesJSONMethod(t, iface reflect.Type) bool { return jsoncheck.Calls(t, iface) }
+func usesJSONMethod(t, iface reflect.Type) bool { return plainjson.Calls(t, iface) }

@@ -9,7 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/actor/memlimit"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -19,7 +19,7 @@ import (
 type Router struct {
 	ProcessFunc // nil; supplies the process methods other than SendUserMessage
 	sys         *actor.System
-	memory      *memlimit.Gauge
+	memory      *proclimit.Gauge
 	self        string // this node's address
 	origin      uint32 // see originOf
 	table       table

@@ -1,4 +1,4 @@
-package memlimit
+package proclimit
 
 import (
 	"runtime"
@@ -29,7 +29,7 @@ func TestGaugeFollowsTheHeap(t *testing.T) {
 
 func TestProcessGaugeFillsAndClearsByItself(t *testing.T) {
 	defer debug.SetMemoryLimit(debug.SetMemoryLimit(64 << 20))
-	g := Process()
+	g := Memory()
 	await := func(full bool, meanwhile func()) {
 		t.Helper()
 		for end := time.Now().Add(time.Minute); g.Full() != full; time.Sleep(10 * time.Millisecond) {
@@ -41,7 +41,7 @@ func TestProcessGaugeFillsAndClearsByItself(t *testing.T) {
 	held := make([]byte, 52<<20)
 	await(true, runtime.GC)
 	synctest.Test(t, func(t *testing.T) {
-		if first, second := Process(), Process(); first.Full() || first == second {
+		if first, second := Memory(), Memory(); first.Full() || first == second {
 			t.Error("a system in virtual time shares a gauge")
 		}
 	})

@@ -9,9 +9,6 @@ import (
 	"strings"
 	"sync"
 	"time"
-
-	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/remote/jsoncheck"
 )
 
 // schema describes how encoding/json treats a type. The schemas of recursive types form cycles.
@@ -48,9 +45,7 @@ type field struct {
 
 var (
 	timeType      = reflect.TypeFor[time.Time]()
-	numberType    = reflect.TypeFor[json.Number]()
 	stringMapType = reflect.TypeFor[map[string]string]()
-	refType       = reflect.TypeOf(actor.Ref[struct{}]{}.RefData)
 
 	schemas sync.Map // by reflect.Type
 )
@@ -64,7 +59,7 @@ func schemaOf(t reflect.Type) *schema {
 }
 
 func newSchema(t reflect.Type) *schema {
-	if jsoncheck.State(t) != nil { // the builder knows no hidden fields, clashing names or interfaces
+	if CheckState(t) != nil { // the builder knows no hidden fields, clashing names or interfaces
 		return &schema{typ: t, custom: true, opaque: true, holdsOpaque: true}
 	}
 	b := schemaBuilder{schemas: map[reflect.Type]*schema{}}
@@ -73,14 +68,14 @@ func newSchema(t reflect.Type) *schema {
 	return s
 }
 
-// schemaBuilder builds the schemas of a type that has passed jsoncheck.State, and of its parts.
+// schemaBuilder builds the schemas of a type that has passed CheckState, and of its parts.
 type schemaBuilder struct{ schemas map[reflect.Type]*schema }
 
 func (b *schemaBuilder) build(t reflect.Type) *schema {
 	if s := b.schemas[t]; s != nil {
 		return s
 	}
-	s := &schema{typ: t, isTime: t == timeType, isRef: t == refType}
+	s := &schema{typ: t, isTime: t == timeType, isRef: isActorType(t, "refData")}
 	b.schemas[t] = s
 	switch kind := t.Kind(); {
 	case s.isTime, s.isRef:
@@ -106,10 +101,7 @@ func (b *schemaBuilder) build(t reflect.Type) *schema {
 
 // hasMethods reports whether the type encodes or decodes itself.
 func hasMethods(t reflect.Type) bool {
-	return t == numberType || slices.ContainsFunc([]reflect.Type{
-		reflect.TypeFor[json.Marshaler](), reflect.TypeFor[json.Unmarshaler](),
-		reflect.TypeFor[encoding.TextMarshaler](), reflect.TypeFor[encoding.TextUnmarshaler](),
-	}, func(iface reflect.Type) bool { return jsoncheck.Calls(t, iface) })
+	return t == numberType || Calls(t, jsonMarshaler) || Calls(t, jsonUnmarshaler) || Calls(t, textMarshaler) || Calls(t, textUnmarshaler)
 }
 
 // addFields adds the fields of the struct t to s. If t is embedded, index leads to it from s.

@@ -1,9 +1,4 @@
-// Package msgtype is support code for Pando's own packages; applications do not need it. It records the Go types
-// that a process has declared as the message type of a kind, topic, actor or ref, or as the reply of an ask. These
-// travel between nodes without registration.
-//
-// All functions are safe for concurrent use.
-package msgtype
+package plainjson
 
 import (
 	"fmt"
@@ -12,12 +7,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
-
-	"github.com/pando-go/pando/remote/jsoncheck"
 )
 
-// Type is a declared type.
-type Type struct {
+// Declared is a type that a process has declared as the message type of a kind, topic, actor or ref, or as the
+// reply of an ask. Such a type travels between nodes without registration.
+type Declared struct {
 	// Go is the type itself.
 	Go reflect.Type
 	// WireName is "json:" and the type's name with the import paths of its packages, as in
@@ -30,42 +24,42 @@ type Type struct {
 }
 
 // Ambiguous reports whether another declared type has the same WireName, as types inside two functions can.
-func (t *Type) Ambiguous() bool { return t.ambiguous.Load() }
+func (t *Declared) Ambiguous() bool { return t.ambiguous.Load() }
 
 var (
-	byName    sync.Map   // *Type by its name with import paths
-	byPrinted sync.Map   // *Type by the name that Go prints; nil if several have it
+	byName    sync.Map   // *Declared by its name with import paths
+	byPrinted sync.Map   // *Declared by the name that Go prints; nil if several have it
 	declareMu sync.Mutex // serializes the writers of the maps
 )
 
 // types has the declared types by their address. Each ask reads it, so it is a plain map that Declare replaces.
-var types atomic.Pointer[map[uintptr]*Type]
+var types atomic.Pointer[map[uintptr]*Declared]
 
 func address(t reflect.Type) uintptr { return uintptr(reflect.ValueOf(t).UnsafePointer()) }
 
 // Declare records t, which may be recorded already. It returns nil for an interface, whose values have other types.
-func Declare(t reflect.Type) *Type {
+func Declare(t reflect.Type) *Declared {
 	if t == nil || t.Kind() == reflect.Interface {
 		return nil
 	}
-	if known := Of(t); known != nil {
+	if known := DeclaredType(t); known != nil {
 		return known
 	}
 	declareMu.Lock()
 	defer declareMu.Unlock()
-	if known := Of(t); known != nil {
+	if known := DeclaredType(t); known != nil {
 		return known
 	}
 	name := strings.ReplaceAll(fullName(t), "encoding/json/jsontext.Value", "encoding/json.RawMessage") // an alias since Go 1.27
-	declared := &Type{Go: t, WireName: "json:" + name, Check: sync.OnceValue(func() error { return jsoncheck.Type(t, false) })}
+	declared := &Declared{Go: t, WireName: "json:" + name, Check: sync.OnceValue(func() error { return CheckType(t, false) })}
 	if other, taken := byName.LoadOrStore(name, declared); taken {
-		other.(*Type).ambiguous.Store(true)
+		other.(*Declared).ambiguous.Store(true)
 		declared.ambiguous.Store(true)
 	}
 	if _, taken := byPrinted.LoadOrStore(t.String(), declared); taken {
 		byPrinted.Store(t.String(), nil)
 	}
-	all := map[uintptr]*Type{address(t): declared}
+	all := map[uintptr]*Declared{address(t): declared}
 	if old := types.Load(); old != nil {
 		maps.Copy(all, *old)
 	}
@@ -73,8 +67,8 @@ func Declare(t reflect.Type) *Type {
 	return declared
 }
 
-// Of returns the record of t, or nil if it is not declared.
-func Of(t reflect.Type) *Type {
+// DeclaredType returns the record of t, or nil if it is not declared.
+func DeclaredType(t reflect.Type) *Declared {
 	all := types.Load()
 	if all == nil || t == nil {
 		return nil
@@ -82,19 +76,19 @@ func Of(t reflect.Type) *Type {
 	return (*all)[address(t)]
 }
 
-// Lookup returns the declared type with a name, or nil. The name may also be the one that Go prints, such as
+// DeclaredName returns the declared type with a name, or nil. The name may also be the one that Go prints, such as
 // "shop.Order", if only one type has it. That is the usual name in a registration, which a rolling upgrade can
 // therefore add or remove.
-func Lookup(name string) *Type {
+func DeclaredName(name string) *Declared {
 	if t := load(&byName, name); t != nil {
 		return t
 	}
 	return load(&byPrinted, name)
 }
 
-func load(m *sync.Map, name string) *Type {
+func load(m *sync.Map, name string) *Declared {
 	v, _ := m.Load(name)
-	t, _ := v.(*Type)
+	t, _ := v.(*Declared)
 	return t
 }
 

@@ -14,10 +14,11 @@
 //     represent is a string of its Unix seconds, its nanoseconds and its offset.
 //
 // They leave three kinds of types to encoding/json, without these extensions: one with its own marshaler or
-// unmarshaler, a struct with a tag option whose meaning depends on the version of Go, and a type that jsoncheck.State
+// unmarshaler, a struct with a tag option whose meaning depends on the version of Go, and a type that CheckState
 // refuses.
 //
-// [UnmarshalFunc] is for stored values, which are standard JSON. All functions are safe for concurrent use.
+// [UnmarshalFunc] is for stored values, which are standard JSON. [CheckType] finds the types whose values would lose
+// data, and [Declare] names the types that travel without registration. All functions are safe for concurrent use.
 package plainjson
 
 import (

@@ -1,15 +1,4 @@
-// Package memlimit tells an actor system when its process is near its memory limit. Applications do not
-// need it; the documentation of actor.System describes the effect.
-//
-// The limit is GOMEMLIMIT. Without it, the limit is 90% of the memory of the container or machine, which is
-// known on Linux only. It then also becomes the runtime's soft limit as soon as the heap could outgrow it
-// before the next collection.
-//
-// Only the live heap after a collection counts, so garbage never causes a refusal. Memory outside the Go
-// heap does not count either.
-//
-// It is for Pando's own packages.
-package memlimit
+package proclimit
 
 import (
 	"sync"

@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"bytes"

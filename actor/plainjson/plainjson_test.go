@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"bytes"
@@ -17,12 +17,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 var seeds = flag.Uint64("seeds", 600, "number of random types")
 
 // unmarshalStored has the results of json.Unmarshal.
-func unmarshalStored(data []byte, v any) error { return UnmarshalFunc(data, v, json.Unmarshal) }
+func unmarshalStored(data []byte, v any) error {
+	return plainjson.UnmarshalFunc(data, v, json.Unmarshal)
+}
 
 // compareEncoding checks the bytes and the calls of marshalers, unless v needs an extension of the format. It returns
 // the bytes of encoding/json.
@@ -32,7 +35,7 @@ func compareEncoding(t testing.TB, v any) []byte {
 	want, wantErr := json.Marshal(v)
 	wantCalls := calls
 	calls = nil
-	got, err := Append([]byte("{"), v)
+	got, err := plainjson.Append([]byte("{"), v)
 	same := (err == nil) == (wantErr == nil) && string(got) == "{"+string(want) && (err != nil || slices.Equal(calls, wantCalls))
 	if !same && !needsExtension(reflect.ValueOf(v)) {
 		t.Fatalf("%T:\ngot  %q, %v, %q\nwant %q, %v, %q", v, got[1:], err, calls, want, wantErr, wantCalls)
@@ -56,13 +59,13 @@ func needsExtension(v reflect.Value) bool {
 			}
 		}
 	case reflect.Struct:
-		if v.Type() == timeType {
+		if v.Type() == reflect.TypeFor[time.Time]() {
 			_, offset := v.Interface().(time.Time).Zone()
 			_, err := v.Interface().(time.Time).MarshalText()
 			return offset%60 != 0 || err != nil
 		}
 		for f, elem := range v.Fields() {
-			if (f.IsExported() || f.Anonymous || f.Type.Kind() == reflect.String) && f.Type != refType && needsExtension(elem) {
+			if (f.IsExported() || f.Anonymous || f.Type.Kind() == reflect.String) && f.Type != reflect.TypeOf(actor.Ref[int]{}.RefData) && needsExtension(elem) {
 				return true
 			}
 		}
@@ -75,7 +78,7 @@ func needsExtension(v reflect.Value) bool {
 func compareReceiving(t testing.TB, typ reflect.Type, data []byte) error {
 	t.Helper()
 	got, want, input := reflect.New(typ).Interface(), reflect.New(typ).Interface(), bytes.Clone(data)
-	_, err := Unmarshal(input, got)
+	_, err := plainjson.Unmarshal(input, got)
 	overwrite(input)
 	if err == nil && !json.Valid(data) && !strings.Contains(json.Unmarshal(data, new(any)).Error(), "max depth") {
 		t.Fatalf("%v: accepted %q", typ, data)
@@ -125,7 +128,7 @@ func compareStrictDecoding(t testing.TB, typ reflect.Type, data []byte) {
 		d.DisallowUnknownFields()
 		return d.Decode(v)
 	}
-	got, want := UnmarshalFunc(data, reflect.New(typ).Interface(), strictly), strictly(data, reflect.New(typ).Interface())
+	got, want := plainjson.UnmarshalFunc(data, reflect.New(typ).Interface(), strictly), strictly(data, reflect.New(typ).Interface())
 	if describe(got) != describe(want) {
 		t.Fatalf("%v, %q: got %s, want %s", typ, data, describe(got), describe(want))
 	}
@@ -142,13 +145,6 @@ func describe(err error) string {
 		return fmt.Sprintf("%T: %v at %d", err, err, syntax.Offset)
 	}
 	return fmt.Sprintf("%T: %v", err, err)
-}
-
-// givesUp reports whether the decoder leaves the whole document to encoding/json, although it has plain parts.
-func givesUp(typ reflect.Type, data []byte) bool {
-	s := schemaOf(typ)
-	_, ok := decodePlain(data, s, reflect.New(typ).Elem())
-	return !ok && !s.isAllOpaque()
 }
 
 // reformat sorts the members of objects and adds white space, much as PostgreSQL does.
@@ -179,7 +175,7 @@ func TestAgreesWithJSON(t *testing.T) {
 			compareEncoding(t, v.Elem().Interface())
 			written := compareEncoding(t, v.Interface())
 			values++
-			if !schemaOf(typ).custom && !needsExtension(v) {
+			if !plainjson.PathsOf(typ).Custom && !needsExtension(v) {
 				encoded++
 			}
 			if written == nil {
@@ -195,9 +191,9 @@ func TestAgreesWithJSON(t *testing.T) {
 				compareDecoding(t, typ, g.mutate(g.mutate(data)))
 				documents++
 				switch {
-				case givesUp(typ, data) && !mayGiveUp(typ, data):
+				case plainjson.GivesUp(typ, data) && !mayGiveUp(typ, data):
 					t.Fatalf("seed %d: gave up on %v: %s", seed, typ, data)
-				case !schemaOf(typ).isAllOpaque():
+				case !plainjson.PathsOf(typ).AllOpaque:
 					decoded++
 				}
 			}
@@ -211,7 +207,7 @@ func TestAgreesWithJSON(t *testing.T) {
 // mayGiveUp reports whether a document that encoding/json wrote is one of the few that the decoder does not read:
 // base64 for elements with an unmarshaler, and a ref with escapes.
 func mayGiveUp(typ reflect.Type, data []byte) bool {
-	return strings.Contains(typ.String(), "[]plainjson.byteSpy") || escapedRef.Match(data)
+	return strings.Contains(typ.String(), "[]plainjson_test.byteSpy") || escapedRef.Match(data)
 }
 
 var escapedRef = regexp.MustCompile(`"\$actor": ?"[^"]*\\`)
@@ -256,7 +252,7 @@ func TestReadsWideStructs(t *testing.T) {
 		fields[i] = reflect.StructField{Name: "F" + strconv.Itoa(i), Type: reflect.TypeFor[*struct{ A, B int }]()}
 	}
 	v := reflect.New(reflect.StructOf(fields)).Elem()
-	if data := compareEncoding(t, v.Interface()); givesUp(v.Type(), data) {
+	if data := compareEncoding(t, v.Interface()); plainjson.GivesUp(v.Type(), data) {
 		t.Errorf("gave up on %s", data)
 	}
 	compareDecoding(t, v.Type(), []byte(`{"F70":{"A":1},"F6":{"A":2},"F70":{"B":3}}`))
@@ -292,18 +288,18 @@ func TestCyclesAndDepth(t *testing.T) {
 	type link struct{ Next []*link }
 	cycle, shared, deep := &link{}, &link{}, &link{}
 	cycle.Next = []*link{cycle, cycle}
-	for range 2 * shallowDepth {
+	for range 2 * plainjson.ShallowDepth {
 		deep = &link{[]*link{shared, deep, shared}}
 	}
 	for _, v := range []any{nil, deep, make(chan int)} {
 		compareEncoding(t, v)
 	}
-	for range maxDepth / 2 {
+	for range plainjson.MaxDepth / 2 {
 		deep = &link{[]*link{deep}}
 	}
 	for _, v := range []any{cycle, deep} {
-		if out, err := Append(nil, v); !errors.Is(err, errTooDeep) || len(err.Error()) > 200 || out != nil {
-			t.Errorf("got %d bytes and %.300v, want %v", len(out), err, errTooDeep)
+		if out, err := plainjson.Append(nil, v); !errors.Is(err, plainjson.ErrTooDeep) || len(err.Error()) > 200 || out != nil {
+			t.Errorf("got %d bytes and %.300v, want %v", len(out), err, plainjson.ErrTooDeep)
 		}
 	}
 }
@@ -318,7 +314,7 @@ func TestInvalidTargets(t *testing.T) {
 
 func TestMarshalerRunsOnceBeforeError(t *testing.T) {
 	calls = nil
-	_, err := Append(nil, &struct {
+	_, err := plainjson.Append(nil, &struct {
 		Spy    spy
 		Number json.Number
 	}{Number: "x"})
@@ -328,8 +324,8 @@ func TestMarshalerRunsOnceBeforeError(t *testing.T) {
 }
 
 func TestResultOfAppendIsNotReused(t *testing.T) {
-	first, _ := Append(nil, "first")
-	if _, err := Append(nil, "other"); err != nil || string(first) != `"first"` {
+	first, _ := plainjson.Append(nil, "first")
+	if _, err := plainjson.Append(nil, "other"); err != nil || string(first) != `"first"` {
 		t.Errorf(`got %s, %v, want "first"`, first, err)
 	}
 }
@@ -358,7 +354,7 @@ func TestValuesDoNotAliasInput(t *testing.T) {
 		"interface":   {reflect.TypeFor[struct{ Any, Kept any }](), `{"Any":{"key":"text"}}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got, want := givesUp(test.typ, []byte(test.data)), name == "fallback"; got != want {
+			if got, want := plainjson.GivesUp(test.typ, []byte(test.data)), name == "fallback"; got != want {
 				t.Errorf("gave up: %t, want %t", got, want)
 			}
 			if compareDecoding(t, test.typ, []byte(test.data)) == nil {
@@ -384,7 +380,7 @@ func TestUnmarshalFuncPassesWhatIsLeft(t *testing.T) {
 		`{"Plain":1,"Spy":a}`:              {`{"Spy":a}`, `{"Plain":1,"Spy":a}`},
 	} {
 		var got []string
-		_ = UnmarshalFunc([]byte(data), new(branch), func(rest []byte, v any) error {
+		_ = plainjson.UnmarshalFunc([]byte(data), new(branch), func(rest []byte, v any) error {
 			got = append(got, string(rest))
 			return json.Unmarshal(rest, v)
 		})

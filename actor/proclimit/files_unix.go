@@ -1,17 +1,17 @@
 //go:build unix
 
-package fdlimit
+package proclimit
 
 import (
 	"math"
 	"syscall"
 )
 
-// Process returns the limit of this process.
-func Process() Limit {
+// Files returns the limit of this process.
+func Files() FileLimit {
 	var limit syscall.Rlimit
 	if err := syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit); err != nil {
 		return math.MaxInt32
 	}
-	return Limit(min(uint64(limit.Cur), math.MaxInt32))
+	return FileLimit(min(uint64(limit.Cur), math.MaxInt32))
 }

@@ -1,4 +1,4 @@
-package memlimit
+package proclimit
 
 import (
 	"math"
@@ -11,9 +11,9 @@ import (
 	"time"
 )
 
-// Process returns the gauge of this process, which is updated after each garbage collection. In a
+// Memory returns the gauge of this process, which is updated after each garbage collection. In a
 // testing/synctest bubble it returns a new Gauge instead, so that no test depends on the heap of others.
-func Process() *Gauge {
+func Memory() *Gauge {
 	if now := time.Now(); now == now.Round(0) { // only a bubble's clock has no monotonic reading
 		return new(Gauge)
 	}

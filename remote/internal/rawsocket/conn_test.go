@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/remote/internal/rawsocket"
 	"github.com/pando-go/pando/remote/internal/tcppair"
-	"github.com/pando-go/pando/remote/rawsocket"
 )
 
 var ways = map[string]func(net.Conn) net.Conn{

@@ -1,5 +1,4 @@
-// Package rawsocket is support code for Pando's transport; applications do not need it. It reads
-// and writes sockets with raw system calls, which bypass the Go scheduler.
+// Package rawsocket reads and writes sockets with raw system calls, which bypass the Go scheduler.
 //
 //	conn = rawsocket.New(conn) // returns conn unchanged if unsupported
 //

@@ -1,7 +1,4 @@
-// Package jsoncheck is support code for Pando's JSON encodings; applications do not need it. It finds the
-// types whose values encoding/json would silently truncate or alter. A type with its own marshaler is
-// responsible for its own contents.
-package jsoncheck
+package plainjson
 
 import (
 	"cmp"
@@ -15,16 +12,18 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Type returns an error that names the offending field if values of t would lose data when they are encoded
-// and decoded again. addressable says that the encoder gets a pointer to the value. Type checks each type
-// once, and is safe for concurrent use.
-func Type(t reflect.Type, addressable bool) error { return query{usage{t, addressable}, false}.run() }
+// CheckType returns an error that names the offending field if encoding/json would silently truncate or alter
+// values of t. A type with its own marshaler is responsible for its own contents. addressable says that the
+// encoder gets a pointer to the value. Each type is checked only once.
+func CheckType(t reflect.Type, addressable bool) error {
+	return query{usage{t, addressable}, false}.run()
+}
 
-// State is Type for the addressable state of an in-memory entity. Only that may hold an actor.Timer, which has no
-// meaning outside its entity.
-func State(t reflect.Type) error { return query{usage{t, true}, true}.run() }
+// CheckState is CheckType for the addressable state of an in-memory entity. Only that may hold an actor.Timer,
+// which has no meaning outside its entity.
+func CheckState(t reflect.Type) error { return query{usage{t, true}, true}.run() }
 
-// query is a call of Type or State.
+// query is a call of CheckType or CheckState.
 type query struct {
 	root         usage
 	allowsTimers bool
@@ -61,7 +60,7 @@ func (c checker) check(u usage, path string) error {
 	}
 	c.visited[u] = true
 	t := u.typ
-	if !c.allowsTimers && t.Name() == "Timer" && t.PkgPath() == "github.com/pando-go/pando/actor" {
+	if !c.allowsTimers && isActorType(t, "Timer") {
 		return refuse(path, "an actor.Timer can only be part of the State of a Movable")
 	}
 	if err := checkMarshalers(u, path); err != nil || Calls(t, jsonMarshaler) || has(t, textMarshaler) {
@@ -129,6 +128,11 @@ func (c checker) checkFields(u usage, path string, paths map[string]string, oute
 		}
 	}
 	return nil
+}
+
+// isActorType reports whether t is the named type of package actor, which imports this package.
+func isActorType(t reflect.Type, name string) bool {
+	return t.Name() == name && t.PkgPath() == "github.com/pando-go/pando/actor"
 }
 
 // isMessage reports whether t is the struct of a protobuf message, and does not just embed one.

@@ -1,9 +1,9 @@
-package fdlimit
+package proclimit
 
 import "testing"
 
 func TestListenersLeaveDescriptorsForStoresAndMembers(t *testing.T) {
-	for l := Limit(1024); l <= 1<<20; l += 128 {
+	for l := FileLimit(1024); l <= 1<<20; l += 128 {
 		const stores, members = 2, 80
 		need := members + stores*1000
 		if l.IsLow() {

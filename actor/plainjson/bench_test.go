@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 type (
@@ -55,7 +56,7 @@ func messages(sys *actor.System) map[string]any {
 func TestTypicalMessagesNeedNoFallback(t *testing.T) {
 	for name, m := range messages(newSystem(t)) {
 		data := compareEncoding(t, m)
-		_ = UnmarshalFunc(data, reflect.New(reflect.TypeOf(m)).Interface(), func(rest []byte, _ any) error {
+		_ = plainjson.UnmarshalFunc(data, reflect.New(reflect.TypeOf(m)).Interface(), func(rest []byte, _ any) error {
 			t.Errorf("%s: the decoder left %s", name, rest)
 			return nil
 		})
@@ -65,7 +66,7 @@ func TestTypicalMessagesNeedNoFallback(t *testing.T) {
 func BenchmarkAppend(b *testing.B) {
 	for name, m := range messages(newSystem(b)) {
 		for codec, encode := range map[string]func([]byte, any) ([]byte, error){
-			"plainjson": Append,
+			"plainjson": plainjson.Append,
 			"json":      func(_ []byte, v any) ([]byte, error) { return json.Marshal(v) },
 		} {
 			b.Run(name+"/"+codec, func(b *testing.B) {
@@ -87,7 +88,7 @@ func BenchmarkUnmarshal(b *testing.B) {
 	for name, m := range messages(sys) {
 		data := compareEncoding(b, m)
 		for codec, decode := range map[string]func([]byte, any) error{
-			"plainjson": func(data []byte, v any) error { _, err := Unmarshal(data, v); return err },
+			"plainjson": func(data []byte, v any) error { _, err := plainjson.Unmarshal(data, v); return err },
 			"stored":    unmarshalStored,
 			"json":      json.Unmarshal,
 		} {

@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"encoding/binary"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 type (
@@ -90,11 +91,11 @@ func FuzzAgreesWithJSON(f *testing.F) {
 }
 
 func TestFuzzedTypesReachTheirPaths(t *testing.T) {
-	plain, mixed := schemaOf(reflect.TypeFor[allPlain]()), schemaOf(reflect.TypeFor[mixed]())
-	if plain.holdsOpaque {
+	plain, mixed := plainjson.PathsOf(reflect.TypeFor[allPlain]()), plainjson.PathsOf(reflect.TypeFor[mixed]())
+	if plain.HoldsOpaque {
 		t.Error("allPlain is left to encoding/json")
 	}
-	if mixed.opaque || !mixed.holdsOpaque {
+	if mixed.Opaque || !mixed.HoldsOpaque {
 		t.Error("mixed is not decoded in two steps")
 	}
 }

@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"math"
@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/remote/jsoncheck"
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 // TestValuesArriveEqual sends random values of random types. Each type must be refused, or carry all its values.
@@ -21,19 +21,19 @@ func TestValuesArriveEqual(t *testing.T) {
 		g := newGenerator(sys, seed)
 		g.lossless = true
 		typ := g.typ(1 + g.IntN(4))
-		if jsoncheck.Type(typ, false) != nil {
+		if plainjson.CheckType(typ, false) != nil {
 			refused++
 			continue
 		}
 		for range 5 {
 			sent, got := reflect.New(typ), reflect.New(typ)
 			g.fill(sent.Elem(), 6)
-			data, err := Append(nil, sent.Elem().Interface())
+			data, err := plainjson.Append(nil, sent.Elem().Interface())
 			if err != nil {
 				t.Fatalf("seed %d: %v: %v", seed, typ, err)
 			}
 			input := []byte(string(data))
-			dropped, err := Unmarshal(input, got.Interface())
+			dropped, err := plainjson.Unmarshal(input, got.Interface())
 			overwrite(input)
 			if err != nil || dropped != "" || sys.BindRefs(got.Interface()) != nil || !equal(got.Elem(), sent.Elem()) {
 				t.Fatalf("seed %d: %q, %v, %v, %q:\ngot  %+v\nwant %+v", seed, dropped, err, typ, data, got.Elem(), sent.Elem())
@@ -110,8 +110,8 @@ func isOmitted(f reflect.StructField, v reflect.Value) bool {
 	if !v.CanInterface() {
 		return false
 	}
-	z, hasMethod := reflect.TypeAssert[zeroer](v)
-	return tag == "-" || strings.Contains(tag, ",omitempty") && isEmpty(v) ||
+	z, hasMethod := reflect.TypeAssert[interface{ IsZero() bool }](v)
+	return tag == "-" || strings.Contains(tag, ",omitempty") && plainjson.IsEmpty(v) ||
 		strings.Contains(tag, ",omitzero") && (v.IsZero() || hasMethod && z.IsZero())
 }
 
@@ -140,7 +140,7 @@ func TestOtherVersionOfType(t *testing.T) {
 		`"Amount":1,"Pair":[1,2,3]`:             {err: "field Lines.Pair: "},
 		`"Amount":1,"Cents":nul`:                {err: "does not fit"},
 	} {
-		dropped, err := Unmarshal([]byte(`{"Lines":{"a":[{`+members+`}]}}`), new(bill))
+		dropped, err := plainjson.Unmarshal([]byte(`{"Lines":{"a":[{`+members+`}]}}`), new(bill))
 		if dropped != want.dropped || (err == nil) != (want.err == "") || err != nil && !strings.Contains(err.Error(), want.err) {
 			t.Errorf("%s: got %q, %v, want %+v", members, dropped, err, want)
 		}
@@ -158,8 +158,8 @@ func TestRenamedFieldOfWideStruct(t *testing.T) {
 	}
 	sent := wide("Old")
 	sent.Elem().FieldByName("Old").SetFloat(math.NaN())
-	data, _ := Append(nil, sent.Interface())
-	if _, err := Unmarshal(data, wide("New").Interface()); err == nil || !strings.Contains(err.Error(), `lacks "New"`) {
+	data, _ := plainjson.Append(nil, sent.Interface())
+	if _, err := plainjson.Unmarshal(data, wide("New").Interface()); err == nil || !strings.Contains(err.Error(), `lacks "New"`) {
 		t.Errorf("got %v, want a renamed field", err)
 	}
 }

@@ -1,4 +1,4 @@
-package jsoncheck
+package plainjson
 
 import (
 	"cmp"

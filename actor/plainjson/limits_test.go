@@ -1,4 +1,4 @@
-package plainjson
+package plainjson_test
 
 import (
 	"encoding/json"
@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/actor/plainjson"
 )
 
 func TestKeepsLimitOfNesting(t *testing.T) {
@@ -15,15 +17,14 @@ func TestKeepsLimitOfNesting(t *testing.T) {
 	nest := func(open, middle, end string, depth int) []byte {
 		return []byte(strings.Repeat(open, depth) + middle + strings.Repeat(end, depth))
 	}
-	for _, depth := range []int{shallowDepth / 2, shallowDepth, shallowDepth + 1, maxJSONDepth, maxJSONDepth + 1} {
+	for _, depth := range []int{plainjson.ShallowDepth / 2, plainjson.ShallowDepth, plainjson.ShallowDepth + 1, maxJSONDepth, maxJSONDepth + 1} {
 		compareDecoding(t, reflect.TypeFor[branch](), nest(`{"Next":`, "null", "}", depth))
 		compareDecoding(t, reflect.TypeFor[directory](), nest(`{"a":`, "null", "}", depth))
 		compareDecoding(t, reflect.TypeFor[nested](), nest("[", "", "]", depth))
 		compareDecoding(t, reflect.TypeFor[struct{ A json.RawMessage }](), fmt.Appendf(nil, `{"A":%s}`, nest("[", "", "]", depth-1)))
 	}
-	d := decoder{lexer: lexer{data: nest("[", "", "", 1<<20)}, budget: newBudget(1 << 20), maxDepth: shallowDepth}
-	if d.value(schemaOf(reflect.TypeFor[nested]()), reflect.ValueOf(new(nested)).Elem(), 0) || d.pos > shallowDepth+1 {
-		t.Errorf("followed %d brackets, want at most %d", d.pos, shallowDepth+1)
+	if read, ok := plainjson.DecodeShallow(reflect.TypeFor[nested](), nest("[", "", "", 1<<20)); ok || read > plainjson.ShallowDepth+1 {
+		t.Errorf("followed %d brackets, want at most %d", read, plainjson.ShallowDepth+1)
 	}
 }
 
@@ -92,7 +93,7 @@ func TestMemoryOfHostileInput(t *testing.T) {
 			"truncated":  test.start,
 			"wrong type": test.start + last + "1.5" + end,
 		} {
-			schemaOf(test.typ) // once for each type
+			plainjson.PathsOf(test.typ) // once for each type
 			got, base := allocated(unmarshalStored, test.typ, []byte(data)), allocated(json.Unmarshal, test.typ, []byte(data))
 			if limit := base + 16<<10 + 50*int64(len(data)); got > limit {
 				t.Errorf("%v, %s %.20q: allocated %d bytes, want at most %d; encoding/json needs %d", test.typ, name, data, got, limit, base)
@@ -114,7 +115,7 @@ func TestSlicesAreNoLargerThanThoseOfJSON(t *testing.T) {
 	}
 	for _, element := range []string{"[]", "[1]", "[1,2,3]", "[1,2,3,4,5]"} {
 		data := []byte(list(element+strings.Repeat(" ", 8)) + "[]]")
-		if givesUp(reflect.TypeFor[[][]int64](), data) {
+		if plainjson.GivesUp(reflect.TypeFor[[][]int64](), data) {
 			t.Errorf("%s: gave up", element)
 		}
 		if got, limit := bytesOf(unmarshalStored, data), bytesOf(json.Unmarshal, data)+1<<10; got > limit {
@@ -132,7 +133,7 @@ func TestBudgetAdmitsDenseDocuments(t *testing.T) {
 		reflect.TypeFor[[]map[string]string](): list(`{"color":"green"}`) + "{}]",
 		reflect.TypeFor[map[string]Large]():    `{"a":{},"b":{}}`,
 	} {
-		if givesUp(typ, []byte(data)) {
+		if plainjson.GivesUp(typ, []byte(data)) {
 			t.Errorf("gave up on %v", typ)
 		}
 	}

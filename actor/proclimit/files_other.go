@@ -1,0 +1,8 @@
+//go:build !unix
+
+package proclimit
+
+import "math"
+
+// Files returns the limit of this process.
+func Files() FileLimit { return math.MaxInt32 }
