@@ -71,7 +71,7 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 	m, err := a.adapt(bare)
 	if err != nil {
-		a.to.RefData.sys.DeadLetter(a.self, from, bare, err)
+		a.to.RefData.sys.ServiceHandle().DeadLetter(a.self, from, bare, err)
 		return
 	}
 	a.to.RefData.sys.trackForward(&replyTarget{asker: from}, a.to.RefData.pid)

@@ -48,7 +48,7 @@ func TestAdapterRefRoundTripsAsText(t *testing.T) {
 		}
 		parsed.Tell("7")
 		p.Want(7)
-		k.System().Deliver(ref.PID().Id, nil, "8") // as remote does
+		k.System().ServiceHandle().Deliver(ref.PID().Id, nil, "8") // as remote does
 		p.Want(8)
 	})
 }

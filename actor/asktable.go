@@ -275,7 +275,7 @@ func (a *askTable) handleAnswer(to *pa.PID, id string, msg any) {
 	if a.complete(correlationOf(id), "", msg) || IsRefusal(msg) || isAck(id, msg) {
 		return
 	}
-	a.sys.DeadLetter(to, from, msg, ErrNoAsker)
+	a.sys.ServiceHandle().DeadLetter(to, from, msg, ErrNoAsker)
 }
 
 // SendSystemMessage handles Watch and Unwatch. An asker terminates when its ask ends.

@@ -8,7 +8,7 @@ var _ interface {
 } = (*askTable)(nil)
 
 // TrackAsks returns a function that reports whether all asks have ended that now wait for a matching
-// target; see [System.SetAskTarget]. That function is not safe for concurrent use. Package client finds
+// target; see [ServiceHandle.SetAskTarget]. That function is not safe for concurrent use. Package client finds
 // this method on the process of pending asks, and uses it to keep a leaving gateway until its replies arrive.
 func (a *askTable) TrackAsks(match func(target *pa.PID) bool) (ended func() bool) {
 	var open []uint64

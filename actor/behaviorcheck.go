@@ -13,16 +13,14 @@ import (
 //
 // Applications do not need to call CheckBehavior. It is for packages that wrap behaviors and look for
 // optional interfaces themselves. It panics if an element of optional is not an interface type.
-//
-// It is for Pando's own packages.
-func (s *System) CheckBehavior(behavior any, optional ...reflect.Type) {
+func (h ServiceHandle) CheckBehavior(behavior any, optional ...reflect.Type) {
 	t := reflect.TypeOf(behavior)
-	if _, checked := s.checkedBehaviors.LoadOrStore(t, struct{}{}); checked || t == nil {
+	if _, checked := h.sys.checkedBehaviors.LoadOrStore(t, struct{}{}); checked || t == nil {
 		return
 	}
 	for _, iface := range optional {
 		if problems := nearMisses(t, iface); len(problems) > 0 {
-			s.Log().Warn("behavior does not implement an optional interface, so its methods are not called",
+			h.sys.Log().Warn("behavior does not implement an optional interface, so its methods are not called",
 				"behavior", t.String(), "interface", iface.String(), "problem", strings.Join(problems, "; "))
 		}
 	}
@@ -30,7 +28,7 @@ func (s *System) CheckBehavior(behavior any, optional ...reflect.Type) {
 
 // checkBehavior checks a behavior against the optional interfaces of this package.
 func checkBehavior[M any](s *System, b Behavior[M]) {
-	s.CheckBehavior(b, reflect.TypeFor[Starter[M]](), reflect.TypeFor[Stopper[M]](), reflect.TypeFor[Watcher[M]]())
+	s.ServiceHandle().CheckBehavior(b, reflect.TypeFor[Starter[M]](), reflect.TypeFor[Stopper[M]](), reflect.TypeFor[Watcher[M]]())
 }
 
 // nearMisses returns why t does not implement iface, or nil if it does or has none of its method names.

@@ -96,7 +96,7 @@ func (c *cell[M]) rejectType() {
 	text := fmt.Sprintf("actor: accepts %v, not %T", reflect.TypeFor[M](), c.core.msg)
 	err := withText(ErrMessageType, text)
 	c.core.traceFailure(err)
-	c.core.sys.DeadLetter(c.core.self(), c.core.replyTo.pid(), c.core.msg, err)
+	c.core.sys.ServiceHandle().DeadLetter(c.core.self(), c.core.replyTo.pid(), c.core.msg, err)
 	c.core.replyTo = replyTarget{}
 }
 

@@ -77,16 +77,16 @@ func (c *Context[M]) Replier() Replier {
 // Forward sends the current message to another actor, which can then reply to the original caller.
 func (c *Context[M]) Forward(to Ref[M]) { c.forward(to, isConcrete[M]()) }
 
-// forward is Forward for a message whose type may be declared elsewhere; see [System.CheckType].
+// forward is Forward for a message whose type may be declared elsewhere; see [ServiceHandle.CheckType].
 func (c *Context[M]) forward(to Ref[M], declared bool) {
 	from := c.cell.core.replyTo.claim()
 	c.cell.core.replyTo = replyTarget{}
 	if to.IsZero() {
-		c.cell.core.sys.DeadLetter(nil, from.pid(), c.cell.core.msg, ErrNoActor)
+		c.cell.core.sys.ServiceHandle().DeadLetter(nil, from.pid(), c.cell.core.msg, ErrNoActor)
 		return
 	}
 	if err := to.RefData.checkType(c.cell.core.msg, declared); err != nil {
-		c.cell.core.sys.DeadLetter(to.PID(), from.pid(), c.cell.core.msg, err)
+		c.cell.core.sys.ServiceHandle().DeadLetter(to.PID(), from.pid(), c.cell.core.msg, err)
 		return
 	}
 	c.cell.core.trackDeferred(&from)

@@ -72,9 +72,8 @@ func (s *System) DeadLetters() DeadLetterCounts {
 // DeadLetter counts an undeliverable message and publishes it, both as a *[DeadLetter] and as a
 // *pa.DeadLetterEvent. If the message is an ask, or a reply that cannot be sent, the ask fails with an
 // *AskError that matches reason. DeadLetter is safe for concurrent use.
-//
-// It is for Pando's own packages.
-func (s *System) DeadLetter(to, from *pa.PID, msg any, reason error) {
+func (h ServiceHandle) DeadLetter(to, from *pa.PID, msg any, reason error) {
+	s := h.sys
 	if l := s.recordDeadLetter(to, from, msg, reason); l != nil {
 		e := &pa.DeadLetterEvent{PID: l.To, Message: l.Message, Sender: l.From}
 		s.ownEvents.Store(e, nil)
@@ -93,7 +92,7 @@ func (s *System) recordDeadLetter(to, from *pa.PID, msg any, reason error) *Dead
 	if maybeDelivered {
 		reason = unacknowledged.Unwrap()
 	}
-	if s.SuppressesDeadLetter(to, msg) {
+	if s.ServiceHandle().SuppressesDeadLetter(to, msg) {
 		return nil
 	}
 	if _, m, sender := pa.UnwrapEnvelope(msg); sender != nil {

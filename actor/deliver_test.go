@@ -24,16 +24,16 @@ func (w *wire) SendUserMessage(pid *pa.PID, msg any) {
 	_, msg, sender := pa.UnwrapEnvelope(msg)
 	var from *pa.PID
 	if sender != nil {
-		from = pa.NewPID(w.from.Portable(sender))
+		from = pa.NewPID(w.from.ServiceHandle().Portable(sender))
 	}
 	if m, ok := msg.(proto.Message); ok {
 		msg = proto.Clone(m)
 	}
 	if strings.HasPrefix(pid.Id, "$ask/") {
-		w.to.DeliverAnswer("", []byte(pid.Id), from, nil, msg)
+		w.to.ServiceHandle().DeliverAnswer("", []byte(pid.Id), from, nil, msg)
 		return
 	}
-	w.to.Deliver(pid.Id, from, msg)
+	w.to.ServiceHandle().Deliver(pid.Id, from, msg)
 }
 func (w *wire) SendSystemMessage(*pa.PID, any) {}
 func (w *wire) Stop(*pa.PID)                   {}
@@ -107,7 +107,7 @@ func TestNodeRemovedEndsAsks(t *testing.T) {
 		right := ask(actor.RefOf[any](a, pa.NewPID("b:1", "silent#b")))
 		mine := ask(local)
 		synctest.Wait()
-		a.NodeRemoved("b:1", 0xb)
+		a.ServiceHandle().NodeRemoved("b:1", 0xb)
 		wantErr(t, <-anyone, actor.ErrNodeRemoved)
 		wantErr(t, <-right, actor.ErrNodeRemoved)
 		wantErr(t, <-other, actor.ErrNoActor) // b said that 0xc is not there
@@ -136,9 +136,9 @@ func (protocol) SuppressDeadLetter() {}
 
 func TestRetransmittedMessageIsNoDeadLetter(t *testing.T) {
 	sys := newSystem(t, actor.Config{})
-	sys.HandlePrefix("$protocol/", protocol{})
+	sys.ServiceHandle().HandlePrefix("$protocol/", protocol{})
 	for _, id := range []string{"$protocol/1", "somebody"} {
-		sys.DeadLetter(&pa.PID{Address: "gone:1", Id: id}, nil, "x", actor.ErrNodeRemoved)
+		sys.ServiceHandle().DeadLetter(&pa.PID{Address: "gone:1", Id: id}, nil, "x", actor.ErrNodeRemoved)
 	}
 	if got := sys.DeadLetters().NodeRemoved; got != 1 {
 		t.Errorf("got %d dead letters, want that for somebody", got)
@@ -148,14 +148,14 @@ func TestRetransmittedMessageIsNoDeadLetter(t *testing.T) {
 func TestHandlePrefix(t *testing.T) {
 	sys := newSystem(t, actor.Config{Address: "a:1"})
 	p := &prefixProcess{}
-	sys.HandlePrefix("$entity/", p)
+	sys.ServiceHandle().HandlePrefix("$entity/", p)
 	asker := pa.NewPID("b:1", "$ask/7")
-	sys.Deliver("$entity/room/go", asker, "hi")
+	sys.ServiceHandle().Deliver("$entity/room/go", asker, "hi")
 	_, msg, from := pa.UnwrapEnvelope(p.msg)
 	if p.to.Id != "$entity/room/go" || p.to.Address != "a:1" || msg != "hi" || from != asker {
 		t.Errorf("got %v %v from %v", p.to, msg, from)
 	}
-	sys.Deliver("$entity/room/go", nil, "raw")
+	sys.ServiceHandle().Deliver("$entity/room/go", nil, "raw")
 	if p.msg != "raw" {
 		t.Errorf("got %v, want the raw message", p.msg)
 	}
@@ -170,7 +170,7 @@ func TestDeliverToInternals(t *testing.T) {
 		}
 	})
 	for _, id := range []string{"eventstream", "deadletter", "$guardian", "guardian$1", "", "$ask/", "$ask/!", "x#zz", "#"} {
-		sys.Deliver(id, nil, "forged")
+		sys.ServiceHandle().Deliver(id, nil, "forged")
 	}
 	if events != 0 {
 		t.Error("another node published an event here")
@@ -195,7 +195,7 @@ func TestUnawaitedRepliesAreDeadLetters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			sys := newSystem(t, actor.Config{Address: "a:1"})
 			dead := collect(sys)
-			sys.DeliverAnswer("", []byte(c.id), nil, nil, c.msg)
+			sys.ServiceHandle().DeliverAnswer("", []byte(c.id), nil, nil, c.msg)
 			if got := sys.DeadLetters(); got != (actor.DeadLetterCounts{NoAsker: c.want}) {
 				t.Errorf("got %+v, want %d without an asker", got, c.want)
 			}
@@ -216,9 +216,9 @@ func FuzzDeliver(f *testing.F) {
 	sys := newSystem(f, actor.Config{Address: "a:1", Dispatcher: new(mailbox.Inline)})
 	spawn(f, sys, "x", doer)
 	f.Fuzz(func(_ *testing.T, id string) {
-		sys.Deliver(id, nil, "m")
-		sys.Deliver(id, pa.NewPID("a:1", id), "m")
-		sys.DeliverAnswer("", []byte("$ask/"+id), nil, nil, "m")
+		sys.ServiceHandle().Deliver(id, nil, "m")
+		sys.ServiceHandle().Deliver(id, pa.NewPID("a:1", id), "m")
+		sys.ServiceHandle().DeliverAnswer("", []byte("$ask/"+id), nil, nil, "m")
 	})
 }
 
@@ -249,18 +249,18 @@ func TestKinds(t *testing.T) {
 	err := sys.Register(echo, actor.Kind[int]{Name: "a/b"}, actor.Kind[int]{Name: "nil"})
 	wantErr(t, err, actor.ErrNameTaken)
 	wantErr(t, err, actor.ErrBadName)
-	pid, err := sys.SpawnKind("echo", "go", "$x")
+	pid, err := sys.ServiceHandle().SpawnKind("echo", "go", "$x")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if got := ask[string](t, actor.RefOf[string](sys, pid), "hi"); got != "go hi" {
 		t.Errorf("answer = %q, want %q", got, "go hi")
 	}
-	_, err = sys.SpawnKind("echo", "go", "$x")
+	_, err = sys.ServiceHandle().SpawnKind("echo", "go", "$x")
 	wantErr(t, err, actor.ErrNameTaken)
-	_, err = sys.SpawnKind("nope", "", "")
+	_, err = sys.ServiceHandle().SpawnKind("nope", "", "")
 	wantErr(t, err, actor.ErrUnknownKind)
-	if _, err = sys.SpawnKind("bad", "", ""); !errors.As(err, new(*actor.SpawnError)) {
+	if _, err = sys.ServiceHandle().SpawnKind("bad", "", ""); !errors.As(err, new(*actor.SpawnError)) {
 		t.Errorf("SpawnKind = %v, want a SpawnError", err)
 	}
 }
@@ -272,7 +272,7 @@ func TestAskForwardedBackToItsNode(t *testing.T) {
 		a, b := joined(t)
 		spawn(t, a, "home", doer)
 		relay := &forwarder{b, "a:1", "home"}
-		b.HandlePrefix("relay", relay)
+		b.ServiceHandle().HandlePrefix("relay", relay)
 		got, err := actor.Ask[string](t.Context(), actor.RefOf[any](a, pa.NewPID("b:1", "relay")).With("hi"))
 		if got != "hi" || err != nil {
 			t.Errorf("answer = %q, %v, want hi", got, err)
@@ -310,8 +310,8 @@ type giveUp struct{ sys *actor.System }
 
 func (g *giveUp) SendUserMessage(to *pa.PID, msg any) {
 	_, m, from := pa.UnwrapEnvelope(msg)
-	address, id := g.sys.Portable(from)
-	g.sys.DeadLetter(to, pa.NewPID(address, id), m, actor.ErrNodeRemoved)
+	address, id := g.sys.ServiceHandle().Portable(from)
+	g.sys.ServiceHandle().DeadLetter(to, pa.NewPID(address, id), m, actor.ErrNodeRemoved)
 }
 func (g *giveUp) SendSystemMessage(*pa.PID, any) {}
 func (g *giveUp) Stop(*pa.PID)                   {}

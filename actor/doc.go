@@ -22,12 +22,7 @@
 // Write a [Behavior], or a function for [Func], and start it with [Spawn]. Send it messages through
 // its [Ref] with [Ref.Tell] or [Ask]. A handler replies with [Context.Reply], rejects a request with
 // [Context.Fail], and waits without blocking through [Go] or [AskThen]. A [Kind] describes actors that
-// a cluster starts by ID. Of the methods of [System], applications need [System.Close], [System.Log],
-// [System.Subscribe], [System.DeadLetters] and few others.
-//
-// The transport and the cluster's services are built on further names, such as [System.Deliver] and
-// [Inlet]. Their comments end with "It is for Pando's own packages." They keep working like any
-// released name, but applications do not need them.
+// a cluster starts by ID.
 //
 // # Order and delivery
 //
@@ -63,6 +58,11 @@
 // [Pool] and [Group] route messages to many actors behind one ref. [Adapt] converts messages.
 // Package actortest tests actors without sleeping. For an introduction, see
 // https://github.com/pando-go/pando/blob/main/docs/building-blocks/actors.md.
+//
+// # For Pando's own packages
+//
+// Applications need neither [System.ServiceHandle] nor the names whose comments end with "It is for Pando's own
+// packages." The transport and the cluster's services are built on them, and they may change in any release.
 //
 // # Out of scope
 //

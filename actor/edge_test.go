@@ -132,7 +132,7 @@ func TestForwardedAskEndsWithItsNode(t *testing.T) {
 				mute := abroad(t, here, spawn(t, there, "mute", ignore[*word]))
 				f := actor.AskFuture[*word](soon(t), via(t, mute).With(&word{}))
 				time.Sleep(time.Second)
-				here.NodeRemoved(there.Address(), there.UID())
+				here.ServiceHandle().NodeRemoved(there.Address(), there.UID())
 				_, err := f.Result()
 				wantErr(t, err, actor.ErrNodeRemoved)
 			})

@@ -198,7 +198,7 @@ func ExampleKind() {
 		})()
 	})
 	_ = sys.Register(greeter)
-	pid, _ := sys.SpawnKind("greeter", "Ada", "") // what remote does when another node asks
+	pid, _ := sys.ServiceHandle().SpawnKind("greeter", "Ada", "") // what remote does when another node asks
 	fmt.Println(actor.Ask[string](ctx, actor.RefOf[string](sys, pid).With("Grace")))
 	// Output: Ada greets Grace <nil>
 }

@@ -53,7 +53,7 @@ func (g *guardian) handleFailure(f *pa.Failure) {
 
 // SendUserMessage dead-letters the message: the guardian accepts none.
 func (g *guardian) SendUserMessage(pid *pa.PID, msg any) {
-	g.sys.DeadLetter(pid, nil, msg, ErrNoActor)
+	g.sys.ServiceHandle().DeadLetter(pid, nil, msg, ErrNoActor)
 }
 
 // Stop does nothing: the guardian ends with its system.

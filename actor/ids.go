@@ -130,7 +130,7 @@ func parseUID(text string) (uint64, bool) {
 }
 
 // NodePID returns a PID that identifies a node rather than an actor. Its id is only the UID, such as
-// "#1f". It serves actors that move between nodes; see [System.SetAskTarget].
+// "#1f". It serves actors that move between nodes; see [ServiceHandle.SetAskTarget].
 //
 // It is for Pando's own packages.
 func NodePID(address string, uid uint64) *pa.PID {

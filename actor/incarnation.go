@@ -14,32 +14,26 @@ import (
 // IncarnationEnded records that no further message reaches incarnation uid of the node at address. The
 // pending asks to that address that name no incarnation are attributed to it; later ones go to its
 // successor. It is safe for concurrent use, and runs no user code.
-//
-// It is for Pando's own packages.
-func (s *System) IncarnationEnded(address string, uid uint64) {
+func (h ServiceHandle) IncarnationEnded(address string, uid uint64) {
 	suffix := NodePID(address, uid).Id
-	s.asks.completeIf(nil, func(c *pendingAsk) bool {
+	h.sys.asks.completeIf(nil, func(c *pendingAsk) bool {
 		c.pinTarget(address, suffix)
 		return false
 	})
 }
 
 // IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to earlier
-// ones, with ErrNodeRemoved. Asks that name no incarnation fail only if [System.IncarnationEnded] has
+// ones, with ErrNodeRemoved. Asks that name no incarnation fail only if [ServiceHandle.IncarnationEnded] has
 // attributed them to one of these. It is safe for concurrent use.
-//
-// It is for Pando's own packages.
-func (s *System) IncarnationRemoved(address string, uid uint64) {
-	s.failAsks(address, uid, func(of uint64, pinned bool) bool { return pinned && of <= uid })
+func (h ServiceHandle) IncarnationRemoved(address string, uid uint64) {
+	h.sys.failAsks(address, uid, func(of uint64, pinned bool) bool { return pinned && of <= uid })
 }
 
 // NodeRemoved fails the pending asks to the node at address with ErrNodeRemoved. Asks to a ref that
 // names another incarnation keep waiting. If a successor may already run at the address, use
-// [System.IncarnationRemoved].
-//
-// It is for Pando's own packages.
-func (s *System) NodeRemoved(address string, uid uint64) {
-	s.failAsks(address, uid, func(of uint64, pinned bool) bool { return !pinned || of == uid })
+// [ServiceHandle.IncarnationRemoved].
+func (h ServiceHandle) NodeRemoved(address string, uid uint64) {
+	h.sys.failAsks(address, uid, func(of uint64, pinned bool) bool { return !pinned || of == uid })
 }
 
 // failAsks fails the asks whose targets are all removed. isRemoved selects among those at address.

@@ -270,6 +270,6 @@ func (c *core) deadLetter(msg any, reason error) {
 		c.sys.requests.put(q)
 	}
 	if isUserMessage(bare) {
-		c.sys.DeadLetter(c.self(), from.pid(), bare, reason)
+		c.sys.ServiceHandle().DeadLetter(c.self(), from.pid(), bare, reason)
 	}
 }

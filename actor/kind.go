@@ -80,15 +80,13 @@ func (s *System) addKind(k AnyKind) error {
 // SpawnKind starts an actor of a registered kind and passes id to its constructor. name may begin with
 // '$'; if it is empty, a name is generated. It returns ErrUnknownKind, ErrNameTaken, ErrBadName,
 // ErrStopped if the system is closed, or a *SpawnError if the constructor panics.
-//
-// It is for Pando's own packages.
-func (s *System) SpawnKind(kind, id, name string) (*pa.PID, error) {
-	k, known := s.kinds.Load(kind)
+func (h ServiceHandle) SpawnKind(kind, id, name string) (*pa.PID, error) {
+	k, known := h.sys.kinds.Load(kind)
 	if !known {
 		return nil, fmt.Errorf("spawn %q: %w: %q", name, ErrUnknownKind, kind)
 	}
 	if err := validID(name); err != nil {
 		return nil, err
 	}
-	return k.(AnyKind).spawn(s, id, name)
+	return k.(AnyKind).spawn(h.sys, id, name)
 }

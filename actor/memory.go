@@ -13,33 +13,27 @@ import (
 var errNoMemory = fmt.Errorf("%w: the actor has a backlog, and its process is near its memory limit", ErrMailboxFull)
 
 // Memory returns the gauge by which the system refuses messages.
-//
-// It is for Pando's own packages.
-func (s *System) Memory() *proclimit.Gauge { return s.memory }
+func (h ServiceHandle) Memory() *proclimit.Gauge { return h.sys.memory }
 
 // MailboxLen returns a function that counts the messages that wait for a local actor, or for the local
 // target of an adapter. It returns nil for any other receiver.
-//
-// It is for Pando's own packages.
-func (s *System) MailboxLen(pid *pa.PID) func() int {
-	if !s.isLocal(pid) {
+func (h ServiceHandle) MailboxLen(pid *pa.PID) func() int {
+	if !h.sys.isLocal(pid) {
 		return nil
 	}
-	switch p, _ := s.proto.ProcessRegistry.GetLocal(pid.Id); p := p.(type) {
+	switch p, _ := h.sys.proto.ProcessRegistry.GetLocal(pid.Id); p := p.(type) {
 	case *process:
 		return (*core)(p).queue().UserMessageCount
 	case interface{ AdapterTarget() *pa.PID }:
-		return s.MailboxLen(p.AdapterTarget())
+		return h.MailboxLen(p.AdapterTarget())
 	}
 	return nil
 }
 
 // FullestMailbox describes the actor with the longest mailbox among those that have lately refused a
 // message. waiting is 0 if there is none.
-//
-// It is for Pando's own packages.
-func (s *System) FullestMailbox() (name string, waiting int) {
-	for key := range s.dropping.Range {
+func (h ServiceHandle) FullestMailbox() (name string, waiting int) {
+	for key := range h.sys.dropping.Range {
 		c := key.(*core)
 		if n := c.queue().UserMessageCount(); n > waiting {
 			name, waiting = c.describe(), n

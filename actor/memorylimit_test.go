@@ -51,7 +51,7 @@ func TestMemoryLimitRefusesOnlyActorsWithABacklog(t *testing.T) {
 			actortest.Run(t, func(k *actortest.Kit) {
 				slow, got, resume := spawnStalled(k, 1000, func(*actor.Context[any]) {}, opts...)
 				brief, gotBrief, resumeBrief := spawnStalled(k, 10, func(*actor.Context[any]) {}, opts...)
-				k.System().Memory().Set(80, 100)
+				k.System().ServiceHandle().Memory().Set(80, 100)
 				slow.Tell("late")
 				brief.Tell("late")
 				_, askErr := actor.Ask[int](k.Context(), slow.With("late").Within(time.Second))
@@ -60,10 +60,10 @@ func TestMemoryLimitRefusesOnlyActorsWithABacklog(t *testing.T) {
 						k.Errorf("got %v, want ErrMailboxFull", err)
 					}
 				}
-				if _, n := k.System().FullestMailbox(); n != 1000 || k.System().DeadLetters().MailboxFull != 2 {
+				if _, n := k.System().ServiceHandle().FullestMailbox(); n != 1000 || k.System().DeadLetters().MailboxFull != 2 {
 					k.Errorf("got a mailbox of %d and %+v, want 1000 and two dead letters", n, k.System().DeadLetters())
 				}
-				k.System().Memory().Set(60, 100)
+				k.System().ServiceHandle().Memory().Set(60, 100)
 				slow.Tell("again")
 				resume()
 				resumeBrief()
@@ -88,7 +88,7 @@ func TestMemoryLimitSparesWhatAnActorWaitsFor(t *testing.T) {
 			actor.AskThen(c, echo.With("asked"), time.Minute, func(m string, _ error) any { return m })
 			c.System().Proto().Root.Send(echo.PID(), &pa.MessageEnvelope{Message: "requested", Sender: c.Self().PID()})
 		})
-		k.System().Memory().Set(100, 100)
+		k.System().ServiceHandle().Memory().Set(100, 100)
 		k.Advance(3 * time.Second)
 		k.Stop(echo)
 		stopped := make(chan error)
@@ -109,7 +109,7 @@ func TestMemoryLimitSparesWhatAnActorWaitsFor(t *testing.T) {
 func TestMemoryLimitLeavesBackPressureAlone(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		slow, got, resume := spawnStalled(k, 500, func(*actor.Context[any]) {}, actor.WithMailbox(mailbox.Bounded(500, mailbox.BackPressure)))
-		k.System().Memory().Set(90, 100)
+		k.System().ServiceHandle().Memory().Set(90, 100)
 		time.AfterFunc(time.Second, resume)
 		err := slow.Send(k.Context(), "late")
 		if k.Advance(2 * time.Second); err != nil || got["late"] != 1 {

@@ -14,9 +14,9 @@ type typedHandler interface {
 	handleAndReplay(msg any)
 }
 
-// CheckOwn is [System.CheckType] for a message to this typed actor. Any goroutine may call it.
+// CheckOwn is [ServiceHandle.CheckType] for a message to this typed actor. Any goroutine may call it.
 func (c *core) CheckOwn(msg any) error {
-	return c.sys.CheckType(msg, reflect.TypeOf(msg) == c.h.(typedHandler).messageType())
+	return c.sys.ServiceHandle().CheckType(msg, reflect.TypeOf(msg) == c.h.(typedHandler).messageType())
 }
 
 // encodeOwn encodes a message to this actor. With an error, typ is the name of its type in Go.

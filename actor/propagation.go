@@ -18,10 +18,8 @@ const traceParent = "traceparent"
 // TraceOf returns parent with the trace from a message's headers, and with whatever else the global
 // OpenTelemetry propagator extracts, such as baggage. It returns false if there is no trace or this
 // system has no tracer.
-//
-// It is for Pando's own packages.
-func (s *System) TraceOf(parent context.Context, header map[string]string) (context.Context, bool) {
-	if s.tracer == nil || len(header) == 0 {
+func (h ServiceHandle) TraceOf(parent context.Context, header map[string]string) (context.Context, bool) {
+	if h.sys.tracer == nil || len(header) == 0 {
 		return parent, false
 	}
 	ctx := otel.GetTextMapPropagator().Extract(parent, propagation.MapCarrier(header))

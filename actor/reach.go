@@ -3,7 +3,7 @@ package actor
 import "strings"
 
 // Reach describes when other nodes may address a local id. The transport checks it for each
-// incoming message; see [System.Reach].
+// incoming message; see [ServiceHandle.Reach].
 //
 // It is for Pando's own packages.
 type Reach uint8
@@ -17,17 +17,15 @@ const (
 	ReachNamed
 	// ReachKnown means that any node that knows the id can reach it. This covers pending asks,
 	// anonymous actors (whose ids have random bits), their descendants, and ids that a service
-	// handles ([System.HandlePrefix]).
+	// handles ([ServiceHandle.HandlePrefix]).
 	ReachKnown
 )
 
 // Reach classifies an id received from another node. It does not check that the actor exists.
-//
-// It is for Pando's own packages.
-func (s *System) Reach(id string) Reach {
+func (h ServiceHandle) Reach(id string) Reach {
 	bare, _, _ := CutUID(id)
 	switch {
-	case strings.HasPrefix(bare, askPrefix), s.prefixes.find(bare) != nil, s.isAnonymous(bare):
+	case strings.HasPrefix(bare, askPrefix), h.sys.prefixes.find(bare) != nil, h.sys.isAnonymous(bare):
 		return ReachKnown
 	case strings.HasPrefix(bare, "$"), isInternal(bare):
 		return ReachNone
@@ -37,21 +35,17 @@ func (s *System) Reach(id string) Reach {
 
 // SetExposed exposes a name to other nodes in addition to the transport's list, or revokes that. It is
 // safe for concurrent use.
-//
-// It is for Pando's own packages.
-func (s *System) SetExposed(name string, exposed bool) {
+func (h ServiceHandle) SetExposed(name string, exposed bool) {
 	if exposed {
-		s.exposed.Store(name, nil)
+		h.sys.exposed.Store(name, nil)
 	} else {
-		s.exposed.Delete(name)
+		h.sys.exposed.Delete(name)
 	}
 }
 
-// Exposed reports whether name is currently exposed through [System.SetExposed].
-//
-// It is for Pando's own packages.
-func (s *System) Exposed(name string) bool {
-	_, ok := s.exposed.Load(name)
+// Exposed reports whether name is currently exposed through [ServiceHandle.SetExposed].
+func (h ServiceHandle) Exposed(name string) bool {
+	_, ok := h.sys.exposed.Load(name)
 	return ok
 }
 

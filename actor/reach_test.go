@@ -12,7 +12,7 @@ import (
 func TestReach(t *testing.T) {
 	sys := newSystem(t, actor.Config{Small: true, UID: 7})
 	other := newSystem(t, actor.Config{Small: true, UID: 8})
-	sys.HandlePrefix("$entity/", deaf{})
+	sys.ServiceHandle().HandlePrefix("$entity/", deaf{})
 	still := actor.Func(func(*actor.Context[*ball], *ball) error { return nil })
 	mine := spawnB(t, sys, "", still).PID().Id
 	theirs := spawnB(t, other, "", still).PID().Id
@@ -38,7 +38,7 @@ func TestReach(t *testing.T) {
 		{"eventstream", actor.ReachNone},
 		{"guardian$1", actor.ReachNone},
 	} {
-		if got := sys.Reach(tt.id); got != tt.want {
+		if got := sys.ServiceHandle().Reach(tt.id); got != tt.want {
 			t.Errorf("Reach(%q) = %d, want %d", tt.id, got, tt.want)
 		}
 	}

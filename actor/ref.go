@@ -73,7 +73,7 @@ func (r Ref[M]) Tell(m M) {
 	case r.RefData.pid != nil:
 		msg := any(m)
 		if err := r.RefData.checkType(msg, isConcrete[M]()); err != nil {
-			r.RefData.sys.DeadLetter(r.RefData.pid, nil, msg, err)
+			r.RefData.sys.ServiceHandle().DeadLetter(r.RefData.pid, nil, msg, err)
 			return
 		}
 		r.RefData.sys.proto.Root.Send(r.RefData.pid, msg)
@@ -139,7 +139,7 @@ type Envelope struct {
 	// timeout is how long to wait for the answer, 0 for as long as the context says.
 	timeout time.Duration
 	ack     bool // see Ack
-	// declared says that the type of msg is the ref's type parameter; see System.CheckType.
+	// declared says that the type of msg is the ref's type parameter; see ServiceHandle.CheckType.
 	declared bool
 	// relayed says that the reply is passed on to another caller, whose ask has declared its type.
 	relayed bool

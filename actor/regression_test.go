@@ -294,7 +294,7 @@ func TestDeadLetterDoesNotWaitForBlockedLog(t *testing.T) {
 		sys := newSystem(t, actor.Config{Logger: slog.New(slog.NewTextHandler(writer, nil))})
 		var returned atomic.Bool
 		go func() {
-			sys.DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
+			sys.ServiceHandle().DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
 			returned.Store(true)
 		}()
 		time.Sleep(2 * time.Second)
@@ -313,13 +313,13 @@ func TestDeadLetterLogIsLimited(t *testing.T) {
 		var log bytes.Buffer
 		sys := newSystem(t, actor.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		for range 1000 {
-			sys.DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
+			sys.ServiceHandle().DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
 		}
 		if n := strings.Count(log.String(), "dead letter"); n != 10 {
 			t.Errorf("%d lines, want 10", n)
 		}
 		time.Sleep(time.Minute)
-		sys.DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
+		sys.ServiceHandle().DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
 		if !strings.Contains(log.String(), "left_out=990") {
 			t.Errorf("the log does not say what was left out:\n%s", &log)
 		}

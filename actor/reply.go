@@ -82,7 +82,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 	switch {
 	case to.corr != 0:
 		if !s.asks.complete(to.corr, "", answer) && !IsRefusal(answer) {
-			s.DeadLetter(to.pid(), nil, answer, ErrNoAsker)
+			s.ServiceHandle().DeadLetter(to.pid(), nil, answer, ErrNoAsker)
 		}
 	case to.cell != nil:
 		(*process)(to.cell).sendAdmitted(nil, answer)
@@ -91,7 +91,7 @@ func (s *System) answer(self *core, to replyTarget, answer any) {
 		s.forgetDeferred(to.asker)
 		s.sendReply(to.asker, answer)
 	default:
-		s.DeadLetter(nil, nil, answer, withText(ErrNoAsker, "actor: "+self.String()+" replied to a message that is not an ask or already has a reply"))
+		s.ServiceHandle().DeadLetter(nil, nil, answer, withText(ErrNoAsker, "actor: "+self.String()+" replied to a message that is not an ask or already has a reply"))
 	}
 }
 

@@ -68,7 +68,7 @@ func (c *core) forwardCurrent(to *core, pid *pa.PID, from replyTarget) {
 func (s *System) trackForward(from *replyTarget, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
 		s.forgetDeferred(from.asker)
-		s.SetAskTarget(from.pid(), to)
+		s.ServiceHandle().SetAskTarget(from.pid(), to)
 	}
 }
 
@@ -95,7 +95,7 @@ func trackBroadcast(s *System, from replyTarget, to []*routee) {
 	}
 	slices.Sort(nodes)
 	s.forgetDeferred(from.asker)
-	s.SetAskTarget(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
+	s.ServiceHandle().SetAskTarget(from.pid(), pa.NewPID(multiNodeAddress, strings.Join(slices.Compact(nodes), " ")))
 }
 
 func isBatch(msg any) bool {

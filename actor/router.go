@@ -106,7 +106,7 @@ func mayBeRouter[M any](r Ref[M]) bool {
 
 func tellRouter[M any](router Ref[M], msg any) {
 	if !mayBeRouter(router) {
-		router.RefData.sys.DeadLetter(router.PID(), nil, msg, errNoRouter)
+		router.RefData.sys.ServiceHandle().DeadLetter(router.PID(), nil, msg, errNoRouter)
 		return
 	}
 	refAs[any](router).Tell(msg)
@@ -258,7 +258,7 @@ func (r *router[M]) changeGroup(c *Context[any], msg any, do func()) {
 // refuseMessage is for what a router of M does not take.
 func refuseMessage[M any](c *Context[any], msg any) {
 	text := fmt.Sprintf("actor: this router accepts %v, not %T", reflect.TypeFor[M](), msg)
-	c.System().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg, withText(ErrMessageType, text))
+	c.System().ServiceHandle().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg, withText(ErrMessageType, text))
 }
 
 // join adds a routee. It replaces one of the same name, which may have terminated.

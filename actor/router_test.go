@@ -625,7 +625,7 @@ func TestHeadersThroughRouter(t *testing.T) {
 				if _, err := actor.Pool(sys, "pool", 1, routee, r); err != nil {
 					t.Fatal(err)
 				}
-				sys.DeliverWith("pool", nil, map[string]string{"k": "v"}, "m")
+				sys.ServiceHandle().DeliverWith("pool", nil, map[string]string{"k": "v"}, "m")
 				synctest.Wait()
 				if got != "v" {
 					t.Errorf("header = %q, want v", got)

@@ -69,7 +69,7 @@ func (s *stash) deadLetter(c *core) {
 	}
 	for _, t := range append(s.replay, s.stashed...) {
 		from := t.replyTo.claim()
-		c.sys.DeadLetter(c.self(), from.pid(), t.msg, ErrStopped)
+		c.sys.ServiceHandle().DeadLetter(c.self(), from.pid(), t.msg, ErrStopped)
 	}
 	s.stashed, s.replay = nil, nil
 }

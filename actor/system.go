@@ -170,9 +170,7 @@ func (s *System) UID() uint64 { return s.uid.Load() }
 // process. Actors keep running. Refs that name the old incarnation stop working. Anonymous ids stay
 // unique, since their counter continues. Only the node's owner calls it, while no other node is
 // connected.
-//
-// It is for Pando's own packages.
-func (s *System) Reincarnate(uid uint64) { s.uid.Store(uid) }
+func (h ServiceHandle) Reincarnate(uid uint64) { h.sys.uid.Store(uid) }
 
 // Log returns the system's logger.
 func (s *System) Log() *slog.Logger { return s.log }
@@ -269,7 +267,7 @@ func (s *System) isLocal(pid *pa.PID) bool {
 // send passes a user message to whoever pid stands for.
 func (s *System) send(pid *pa.PID, msg any) {
 	if pid == nil {
-		s.DeadLetter(nil, nil, msg, ErrNoActor)
+		s.ServiceHandle().DeadLetter(nil, nil, msg, ErrNoActor)
 		return
 	}
 	defer func() {

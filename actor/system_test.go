@@ -216,7 +216,7 @@ func TestSubscriberPanicIsIsolated(t *testing.T) {
 			panic("subscriber")
 		}
 	})
-	sys.DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
+	sys.ServiceHandle().DeadLetter(nil, nil, "lost", actor.ErrMailboxFull)
 	if got := sys.DeadLetters(); got != (actor.DeadLetterCounts{MailboxFull: 1}) {
 		t.Errorf("counts = %+v", got)
 	}

@@ -67,19 +67,17 @@ func (s *System) startSpan(ctx context.Context, operation string, to *pa.PID, ms
 		entityKind, _, _ := strings.Cut(to.Id, "/")
 		operation += " " + entityKind
 	}
-	ctx, span := s.Trace(ctx, operation, kind, s.format(to), msg)
+	ctx, span := s.ServiceHandle().Trace(ctx, operation, kind, s.format(to), msg)
 	return sendSpan{span, TraceHeader(ctx, nil)}
 }
 
 func isTraced(ctx context.Context) bool { return trace.SpanContextFromContext(ctx).IsValid() }
 
-// Trace starts a span for a message and an actor. Call it only if [System.TraceOf] found a trace.
+// Trace starts a span for a message and an actor. Call it only if [ServiceHandle.TraceOf] found a trace.
 //
 // The name is an operation, optionally followed by a space and a target, as in "handle cart". Client
 // and server spans get RPC attributes, and producer and consumer spans get messaging attributes.
-//
-// It is for Pando's own packages.
-func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
+func (h ServiceHandle) Trace(ctx context.Context, name string, kind trace.SpanKind, actor string, msg any) (context.Context, trace.Span) {
 	name, actor = validUTF8(name), validUTF8(actor)
 	operation, target, _ := strings.Cut(name, " ")
 	method := fmt.Sprintf("%T", msg)
@@ -89,8 +87,8 @@ func (s *System) Trace(ctx context.Context, name string, kind trace.SpanKind, ac
 		name = operation + " " + target + "." + method
 	}
 	attrs := append(standardAttributes(kind, operation, target, method),
-		attribute.String("pando.actor", actor), attribute.String("pando.node", s.address), attribute.String("pando.message", method))
-	return s.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(attrs...))
+		attribute.String("pando.actor", actor), attribute.String("pando.node", h.sys.address), attribute.String("pando.message", method))
+	return h.sys.tracer.Start(ctx, name, trace.WithSpanKind(kind), trace.WithAttributes(attrs...))
 }
 
 // validUTF8 is for the names and IDs in a span. One invalid string makes OTLP exporters drop a whole batch.
@@ -182,7 +180,7 @@ func (c *core) handleTraced() bool {
 	if c.sys.tracer == nil {
 		return false
 	}
-	ctx, traced := c.sys.TraceOf(c.lifetime(), c.env.Header)
+	ctx, traced := c.sys.ServiceHandle().TraceOf(c.lifetime(), c.env.Header)
 	if !traced {
 		return false
 	}
@@ -214,10 +212,10 @@ func (c *core) startHandlerSpan(ctx context.Context) (context.Context, trace.Spa
 	if !c.hasDefaultMailbox() {
 		if e, ok := c.custom.Mailbox.(entityMailbox); ok {
 			entityKind, id := e.EntityName()
-			return c.sys.Trace(ctx, "handle "+entityKind, kind, entityKind+"/"+id, c.msg)
+			return c.sys.ServiceHandle().Trace(ctx, "handle "+entityKind, kind, entityKind+"/"+id, c.msg)
 		}
 	}
-	return c.sys.Trace(ctx, "handle", kind, c.sys.format(c.self()), c.msg)
+	return c.sys.ServiceHandle().Trace(ctx, "handle", kind, c.sys.format(c.self()), c.msg)
 }
 
 // traceFailure notes in the span of the current message why it failed.

@@ -23,13 +23,11 @@ var noCodec = messageCodec{
 	decode: func(string, []byte) (any, error) { return nil, ErrNotPortable },
 }
 
-// SetCodec sets the function behind [System.CheckType], and those for the messages of timers that move. The
+// SetCodec sets the function behind [ServiceHandle.CheckType], and those for the messages of timers that move. The
 // transport calls it when it starts.
-//
-// It is for Pando's own packages.
-func (s *System) SetCodec(check func(msg any, declared bool) error,
+func (h ServiceHandle) SetCodec(check func(msg any, declared bool) error,
 	encode func(b []byte, msg any) (typ string, _ []byte, err error), decode func(typ string, data []byte) (any, error)) {
-	s.codec.Store(&messageCodec{check, encode, decode})
+	h.sys.codec.Store(&messageCodec{check, encode, decode})
 }
 
 func (s *System) messageCodec() *messageCodec { return cmp.Or(s.codec.Load(), &noCodec) }
@@ -37,10 +35,8 @@ func (s *System) messageCodec() *messageCodec { return cmp.Or(s.codec.Load(), &n
 // CheckType returns ErrNotPortable if values of msg's type cannot reach other nodes. declared says that the type is
 // the type parameter of a ref, topic or ask, and does not just implement it. Entities and topics check each message
 // on every node, so that a mistake does not wait for the second one. A system without a transport accepts any type.
-//
-// It is for Pando's own packages.
-func (s *System) CheckType(msg any, declared bool) error {
-	return s.messageCodec().check(msg, declared)
+func (h ServiceHandle) CheckType(msg any, declared bool) error {
+	return h.sys.messageCodec().check(msg, declared)
 }
 
 // declare lets other nodes send a T to this process without its registration.
@@ -64,7 +60,7 @@ func (s *System) checkTypeFor(pid *pa.PID, msg any, declared bool) error {
 	if pid == nil || s.isLocal(pid) {
 		return nil
 	}
-	return s.CheckType(msg, declared)
+	return s.ServiceHandle().CheckType(msg, declared)
 }
 
 func (e Envelope) checkType(msg any, declared bool) error {

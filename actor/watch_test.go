@@ -185,8 +185,8 @@ func TestLifecycleMessagesCannotBeForged(t *testing.T) {
 		for _, msg := range []any{&pa.Started{}, &pa.Stopped{}, &pa.Restarting{}, &pa.Terminated{Who: ref.PID()}} {
 			sys.Proto().Root.Send(ref.PID(), msg)
 		}
-		sys.Deliver("x", nil, &pa.Terminated{Who: ref.PID()})
-		sys.Deliver("x", nil, &pa.Stop{})
+		sys.ServiceHandle().Deliver("x", nil, &pa.Terminated{Who: ref.PID()})
+		sys.ServiceHandle().Deliver("x", nil, &pa.Stop{})
 		ref.Tell("alive")
 		synctest.Wait()
 		d.want(t, "started", "alive")

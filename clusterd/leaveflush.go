@@ -22,7 +22,7 @@ import (
 type deferredAsks interface{ FailDeferred() }
 
 // failDeferredAsks fails the asks that entities have left behind on this node, whose replies would be refused.
-// It is the only notice that their callers get; see actor.System.NodeHandedOff.
+// It is the only notice that their callers get; see actor.ServiceHandle.NodeHandedOff.
 func (n *Node) failDeferredAsks() {
 	asks, _ := n.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
 	asks.(deferredAsks).FailDeferred()

@@ -394,7 +394,7 @@ func (n *Node) handleMemberChanged(now time.Time, e engine.MemberChanged) {
 	}
 	if m.Status == member.Removed {
 		if leftGracefully(e) {
-			n.sys.NodeHandedOff(m.Address, m.UID)
+			n.sys.ServiceHandle().NodeHandedOff(m.Address, m.UID)
 		}
 		n.incarnation.Load().remote.Removed(remote.Node(m.Node))
 	}

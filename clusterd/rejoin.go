@@ -129,7 +129,7 @@ func (n *Node) reincarnate(ctx context.Context) error {
 		ln.Close()
 		return err
 	}
-	n.sys.Reincarnate(self.UID)
+	n.sys.ServiceHandle().Reincarnate(self.UID)
 	r, err := old.Reopen(ln)
 	if err != nil {
 		ln.Close()

@@ -123,7 +123,7 @@ func (r *Remote) checkExposed(id string) error {
 	return fmt.Errorf("%w: %.100q at %s is reserved", actor.ErrNotExposed, id, r.self.Address)
 }
 
-// staysExposed reports whether an id is reached without [actor.System.SetExposed], which can be
+// staysExposed reports whether an id is reached without [actor.ServiceHandle.SetExposed], which can be
 // revoked.
 func (r *Remote) staysExposed(id string) bool {
 	bare, _, _ := actor.CutUID(id)

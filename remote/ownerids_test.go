@@ -19,7 +19,7 @@ func TestIDsMatchPackageActor(t *testing.T) {
 	defer sys.Close(t.Context())
 
 	echo, err := actor.Spawn(sys, "", actor.Func(func(c *actor.Context[string], _ string) error {
-		_, id := sys.Portable(c.Proto().Sender())
+		_, id := sys.ServiceHandle().Portable(c.Proto().Sender())
 		c.Reply(id)
 		return nil
 	}))

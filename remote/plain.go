@@ -74,7 +74,7 @@ func ambiguousError(t reflect.Type) error {
 	return fmt.Errorf("two types have the name %v; rename one, or give each its own name with remote.RegisterType", t)
 }
 
-// checkType implements [actor.System.CheckType]. It accepts a type with an ambiguous name, which is harmless
+// checkType implements [actor.ServiceHandle.CheckType]. It accepts a type with an ambiguous name, which is harmless
 // until a value must travel.
 func (cs *codecs) checkType(msg any, declared bool) error {
 	switch msg.(type) {

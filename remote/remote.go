@@ -57,9 +57,12 @@ type inlet interface {
 }
 
 // systemAdapter adapts an actor.System to the system interface.
-type systemAdapter struct{ *actor.System }
+type systemAdapter struct {
+	*actor.System
+	actor.ServiceHandle
+}
 
-func (a systemAdapter) inlet(id string) inlet { return a.System.Inlet(id) }
+func (a systemAdapter) inlet(id string) inlet { return a.Inlet(id) }
 
 // Remote connects one actor system to other nodes. Create it with [Listen].
 type Remote struct {
@@ -114,7 +117,7 @@ const (
 // are advertised to peers, even if ln is bound to a different address. The returned error lists
 // every invalid setting in cfg.
 func Listen(sys *actor.System, ln net.Listener, cfg Config) (*Remote, error) {
-	return listen(systemAdapter{sys}, ln, cfg)
+	return listen(systemAdapter{sys, sys.ServiceHandle()}, ln, cfg)
 }
 
 func listen(sys system, ln net.Listener, cfg Config) (*Remote, error) {

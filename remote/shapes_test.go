@@ -341,7 +341,7 @@ func (w *shapeWorld) watch(from, to *shapeNode, name string) {
 	if _, err := Spawn(ctx, from.r, to.Address(), shapeVictim, "", name); ctx.Err() != nil {
 		w.t.Errorf("the spawn of %s did not end", name)
 	} else if err != nil {
-		to.SpawnKind("victim", "", name) // it may be there, or its system closed
+		to.ServiceHandle().SpawnKind("victim", "", name) // it may be there, or its system closed
 	}
 	x := &shapeWatch{from: from, to: to, name: name}
 	watcher, err := actor.Spawn(from.System, "", func() actor.Behavior[any] { return &shapeWatcher{w, x} })
@@ -437,7 +437,7 @@ func (w *shapeWorld) replace(i int) {
 		if i != shapeClient {
 			ln, _ = w.net.Listen(address(i))
 		}
-		old.Reincarnate(uid + 10)
+		old.ServiceHandle().Reincarnate(uid + 10)
 		r, err := old.r.Reopen(ln)
 		w.must(err)
 		w.enter(i, old.System, r)

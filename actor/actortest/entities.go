@@ -55,7 +55,7 @@ func (e *entities) SendUserMessage(ref *pa.PID, msg any) {
 	name, err := e.start(ref.Id)
 	if err != nil && !errors.Is(err, actor.ErrNameTaken) {
 		_, m, from := pa.UnwrapEnvelope(msg)
-		e.sys.DeadLetter(ref, from, m, err)
+		e.sys.ServiceHandle().DeadLetter(ref, from, m, err)
 		return
 	}
 	e.sys.Proto().Root.Send(e.sys.Proto().NewLocalPID(name), msg)
@@ -71,7 +71,7 @@ func (e *entities) start(path string) (name string, err error) {
 	if len(name) > maxID {
 		name = fmt.Sprintf("$entity/%x", sha256.Sum256([]byte(path)))
 	}
-	_, err = e.sys.SpawnKind(kind, id, name)
+	_, err = e.sys.ServiceHandle().SpawnKind(kind, id, name)
 	return name, err
 }
 

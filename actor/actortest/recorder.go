@@ -25,7 +25,7 @@ func (r *recorder[M]) Receive(c *actor.Context[any], msg any) error {
 		got := received[M]{m, c.Replier()}
 		r.in.update(func() { r.in.queue = append(r.in.queue, got) })
 	default: // only the untyped side can send it; a typed actor would refuse too
-		c.System().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg,
+		c.System().ServiceHandle().DeadLetter(c.Self().PID(), c.Proto().Sender(), msg,
 			fmt.Errorf("%w: probe of %v got %T", actor.ErrMessageType, reflect.TypeFor[M](), msg))
 	}
 	return nil

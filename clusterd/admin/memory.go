@@ -30,7 +30,7 @@ func (m Memory) high() bool { return m.fraction() > 0.9 }
 
 func memoryOf(n *clusterd.Node) Memory {
 	var heap, machine Memory
-	heap.Used, heap.Limit = n.System().Memory().Reading()
+	heap.Used, heap.Limit = n.System().ServiceHandle().Memory().Reading()
 	machine.Used, machine.Limit = proclimit.Machine(os.DirFS("/"))
 	if machine.fraction() > heap.fraction() {
 		return machine
@@ -47,7 +47,7 @@ const (
 
 // memoryFindings reports a node that is short of memory, with the likely causes.
 func memoryFindings(n *clusterd.Node, m Memory) []health.Finding {
-	gauge := n.System().Memory()
+	gauge := n.System().ServiceHandle().Memory()
 	texts := []string{fmt.Sprintf("its process uses %d of %d MB of memory", m.Used>>20, m.Limit>>20)}
 	if gauge.Full() {
 		live, limit := gauge.Reading()
@@ -71,7 +71,7 @@ func memoryFindings(n *clusterd.Node, m Memory) []health.Finding {
 
 // slowestReceiver describes the actor or entity for which the most messages are known to wait, without its ID.
 func slowestReceiver(n *clusterd.Node) (name string, waiting int) {
-	name, waiting = n.System().FullestMailbox()
+	name, waiting = n.System().ServiceHandle().FullestMailbox()
 	for _, q := range backlogOf(n).Queues {
 		if q.Messages > waiting {
 			name, waiting = describeReceiver(q), q.Messages

@@ -48,7 +48,7 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 				if found := memoryFindings(n, Memory{}); found != nil {
 					k.T.Errorf("below the limit: got %+v", found)
 				}
-				n.System().Memory().Set(80<<20, 100<<20)
+				n.System().ServiceHandle().Memory().Set(80<<20, 100<<20)
 				c.receiver(n, 0).Tell(0)
 				var text, remedy string
 				for _, p := range newMonitor(n).overview().Problems {

@@ -204,8 +204,8 @@ func start(cfg Config) (*Client, error) {
 	}
 	sys.Subscribe(c.handleRefusal)
 	c.gatewayEpoch.Store(rand.Uint64())
-	sys.HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
-	sys.HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
+	sys.ServiceHandle().HandlePrefix(deliveryPrefix, inbox.Func(c.deliver))
+	sys.ServiceHandle().HandlePrefix(leavePrefix, inbox.Func(func(*pa.PID, any) { c.subs.wake() }))
 	topics.IgnoreReplies(sys)
 	process := &entities{func(to *pa.PID, msg any) { c.send(outgoing{"entity", to.Id, msg}) }, c}
 	sys.Proto().ProcessRegistry.RegisterAddressResolver(func(pid *pa.PID) (pa.Process, bool) {
@@ -256,7 +256,7 @@ func (c *Client) send(m outgoing) {
 	for !c.hold.enter() {
 		held, err := c.hold.add(m)
 		if err != nil {
-			c.sys.DeadLetter(viaGateway(c.gateway.Load().PID, m.what, m.to), nil, m.message, err)
+			c.sys.ServiceHandle().DeadLetter(viaGateway(c.gateway.Load().PID, m.what, m.to), nil, m.message, err)
 		}
 		if held || err != nil {
 			return
@@ -279,7 +279,7 @@ func (c *Client) sendNow(m outgoing) {
 		if strings.HasPrefix(question.Sender.GetId(), "$ask/") {
 			target = gateway.PID
 		}
-		c.sys.SetAskTarget(question.Sender, target)
+		c.sys.ServiceHandle().SetAskTarget(question.Sender, target)
 	}
 	c.sys.Proto().Root.Send(via, msg)
 }

@@ -185,7 +185,7 @@ func (c *Client) noteIncarnation(at string) {
 		if now := actor.NodePID(at, p.UID); p.Address == at && now.Id != before.Id {
 			c.setGateway(now)
 			if _, uid, known := actor.CutUID(before.Id); known {
-				c.sys.IncarnationRemoved(at, uid) // not Removed: a stale name may have led to a node that still runs
+				c.sys.ServiceHandle().IncarnationRemoved(at, uid) // not Removed: a stale name may have led to a node that still runs
 			}
 		}
 	}
@@ -241,7 +241,7 @@ func (c *Client) reincarnate(ctx context.Context, refused *remote.RefusedError) 
 	if err := old.Close(ctx); err != nil {
 		return err
 	}
-	c.sys.Reincarnate(member.NextUID(time.Now(), refused.Exceed, rand.Uint64()))
+	c.sys.ServiceHandle().Reincarnate(member.NextUID(time.Now(), refused.Exceed, rand.Uint64()))
 	next, err := old.Reopen(nil)
 	if err == nil {
 		c.remote.Store(next)

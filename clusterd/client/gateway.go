@@ -99,7 +99,7 @@ func (service) Install(n *clusterd.Node) error {
 	g := &gateway{node: n, clients: map[string]*session{}}
 	n.OnLeave(clusterd.BeforeLeave, "move clients to other gateways", g.leave)
 	clientwait.Set(n.System(), func(ctx context.Context) { inbox.Poll(ctx, g.awaitsNoClient) })
-	n.System().HandlePrefix(prefix, inbox.Func(g.receive))
+	n.System().ServiceHandle().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
 }
 
@@ -133,7 +133,7 @@ func (g *gateway) receive(to *pa.PID, msg any) {
 		root.Send(&pa.PID{Address: actor.EntityAddress, Id: rest}, msg)
 	case "publish":
 		if err := g.publish(rest, msg); err != nil {
-			g.node.System().DeadLetter(to, nil, m, err)
+			g.node.System().ServiceHandle().DeadLetter(to, nil, m, err)
 		}
 	case confirmRequest:
 		if request, ok := m.([]byte); ok && sender != nil {

@@ -90,7 +90,7 @@ func (c *Client) confirm(ctx context.Context, s confirmation) error {
 // handleConfirm replies to [Client.confirm]. It returns within confirmTimeout, or when the node stops.
 func (g *gateway) handleConfirm(sender *pa.PID, request []byte) {
 	if err := g.confirm(sender.Address, request); err != nil {
-		g.node.System().Fail(sender, err)
+		g.node.System().ServiceHandle().Fail(sender, err)
 		return
 	}
 	g.node.System().Proto().Root.Send(sender, actor.ProtocolBytes{})

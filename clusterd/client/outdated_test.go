@@ -21,7 +21,7 @@ import (
 type outdatedGateway struct{}
 
 func (outdatedGateway) Install(n *clusterd.Node) error {
-	n.System().HandlePrefix("$client/", inbox.Func(func(_ *pa.PID, msg any) {
+	n.System().ServiceHandle().HandlePrefix("$client/", inbox.Func(func(_ *pa.PID, msg any) {
 		reply := actor.ProtocolBytes(`{"self":"n1:1","nodes":["n1:1"],"canConfirm":true}`)
 		n.System().Proto().Root.Send(pa.UnwrapEnvelopeSender(msg), reply)
 	}))

@@ -73,7 +73,7 @@ func (p *proxy) PostUserMessage(msg any) {
 		return
 	}
 	if p.queued.Load() > defaultQueueBytes {
-		p.sys.DeadLetter(p.to, nil, msg, actor.ErrMailboxFull)
+		p.sys.ServiceHandle().DeadLetter(p.to, nil, msg, actor.ErrMailboxFull)
 		return
 	}
 	p.queued.Add(topics.SizeOf(pa.UnwrapEnvelopeMessage(msg)))

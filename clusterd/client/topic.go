@@ -26,7 +26,7 @@ func PublishIn[M any](ctx context.Context, c *Client, t pubsub.Topic[M], m M) {
 	msg, err := topics.Encode(c.sys, m, isJSON(t))
 	defer end(err)
 	if err != nil {
-		c.sys.DeadLetter(viaGateway(c.gateway.Load().PID, "publish", t.Name()), nil, m, err)
+		c.sys.ServiceHandle().DeadLetter(viaGateway(c.gateway.Load().PID, "publish", t.Name()), nil, m, err)
 		return
 	}
 	c.send(outgoing{"publish", t.Name(), topics.Wrap(msg, header)})
@@ -105,7 +105,7 @@ func (c *Client) deliver(to *pa.PID, msg any) {
 		if d := c.decoders.lookup(decoder); d != nil {
 			decoded, _, err := d.Decode(c.sys, data)
 			if err != nil {
-				c.sys.DeadLetter(who, nil, data, err)
+				c.sys.ServiceHandle().DeadLetter(who, nil, data, err)
 				return
 			}
 			msg = topics.Wrap(decoded, header)

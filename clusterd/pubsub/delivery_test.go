@@ -94,8 +94,8 @@ func TestGroupDoesNotForwardTwice(t *testing.T) {
 		worker := listen(k, 2)
 		must(k, news.Subscribe(k.Node(2), worker.ref, pubsub.InGroup("g")))
 		members(k, 1, 1, 2)
-		k.Node(1).System().Deliver("$topic/0/g/news/", nil, wrapperspb.String("direct"))
-		k.Node(1).System().Deliver("$topic/1/g/news/", nil, wrapperspb.String("forwarded"))
+		k.Node(1).System().ServiceHandle().Deliver("$topic/0/g/news/", nil, wrapperspb.String("direct"))
+		k.Node(1).System().ServiceHandle().Deliver("$topic/1/g/news/", nil, wrapperspb.String("forwarded"))
 		wantHeard(k, "direct", worker)
 		if got := lost(k); got != 1 {
 			k.T.Errorf("got %d dead letters, want 1", got)

@@ -194,7 +194,7 @@ func TestFullQueueDropsOnlyItsOwnMessages(t *testing.T) {
 		n, raw := k.Node(1), pubsub.NewTopic[[]byte]("blobs")
 		record(k, 1, pubsub.NewJSONTopic[blob]("blobs"))
 		other := record(k, 1, prices)
-		n.System().Deliver("$topic/1//blobs/", nil, []byte(`""`))
+		n.System().ServiceHandle().Deliver("$topic/1//blobs/", nil, []byte(`""`))
 		large := make([]byte, 4<<20)
 		for range 40 {
 			must(k, raw.Publish(n, large))
@@ -202,7 +202,7 @@ func TestFullQueueDropsOnlyItsOwnMessages(t *testing.T) {
 		if got := n.System().DeadLetters().MailboxFull; got != 8 {
 			k.T.Errorf("got %d dead letters, want the 8 messages beyond 128 MiB", got)
 		}
-		n.System().Deliver("$topic/1//prices/", nil, []byte("1"))
+		n.System().ServiceHandle().Deliver("$topic/1//prices/", nil, []byte("1"))
 		time.Sleep(5 * time.Second)
 		wantPrices(k, other, 1)
 		log.want(k, `dropping publications" node=n1:1 topic=blobs`)
@@ -214,7 +214,7 @@ func TestDeliveredMessagesFreeTheirQueueSpace(t *testing.T) {
 		const messages = 80 // 320 MiB, which is more than the queues of a node may hold
 		r, large := record(k, 1, pubsub.NewTopic[[]byte]("blobs")), make([]byte, 4<<20)
 		for range messages {
-			k.Node(1).System().Deliver("$topic/1//blobs/", nil, large)
+			k.Node(1).System().ServiceHandle().Deliver("$topic/1//blobs/", nil, large)
 			time.Sleep(time.Millisecond)
 		}
 		if got := len(r.messages()); got != messages {

@@ -58,8 +58,8 @@ func (h *mediator) initHandOvers() {
 	h.handOvers.probes.run = h.probeMembers
 	h.handOvers.members.run = h.flushMembers
 	h.handOvers.delivery.run = func() { _ = barrier.Wait(h.ctx, h.sys) } // the hand-over continues anyway
-	h.sys.HandlePrefix(handOverPrefix, inbox.Func(h.receiveHandOver))
-	h.sys.HandlePrefix(outletPrefix, inbox.Func(func(to *pa.PID, msg any) { h.sys.Proto().Root.Send(to, msg) }))
+	h.sys.ServiceHandle().HandlePrefix(handOverPrefix, inbox.Func(h.receiveHandOver))
+	h.sys.ServiceHandle().HandlePrefix(outletPrefix, inbox.Func(func(to *pa.PID, msg any) { h.sys.Proto().Root.Send(to, msg) }))
 	barrier.AddBuffer(h.sys, h.confirmClosing)
 }
 

@@ -75,7 +75,7 @@ func (h *mediator) admit(to *pa.PID, b *backlog, d topics.Decoder, name string, 
 	if data, ok := m.([]byte); ok && d != nil {
 		var err error
 		if m, err = p.decode(h.sys, d, data); err != nil {
-			h.sys.DeadLetter(to, nil, data, err)
+			h.sys.ServiceHandle().DeadLetter(to, nil, data, err)
 			return nil, false
 		}
 	}
@@ -89,7 +89,7 @@ func (h *mediator) admit(to *pa.PID, b *backlog, d topics.Decoder, name string, 
 func (h *mediator) dropForSlow(to *pa.PID, name string, m any) {
 	h.fanOut.log.Warn("subscriber of a topic is too slow; dropping its publications", "topic", name, "subscriber", to.Id,
 		"remedy", "make it faster, or share its work in a group")
-	h.sys.DeadLetter(to, nil, m, errSlowSubscriber)
+	h.sys.ServiceHandle().DeadLetter(to, nil, m, errSlowSubscriber)
 }
 
 // decode returns the previous subscriber's message if it can be shared, and otherwise a new one.

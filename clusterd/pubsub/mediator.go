@@ -160,8 +160,8 @@ func (h *mediator) subscribe(s subscription, who *pa.PID, decoder topics.Decoder
 		h.watcher.Tell(watch{who, now})
 	}
 	known.groups[s.topic] = append(known.groups[s.topic], s.group)
-	if h.sys.Reach(who.Id) == actor.ReachNamed {
-		h.sys.SetExposed(who.Id, true) // for routers on other nodes
+	if h.sys.ServiceHandle().Reach(who.Id) == actor.ReachNamed {
+		h.sys.ServiceHandle().SetExposed(who.Id, true) // for routers on other nodes
 	}
 	return nil
 }
@@ -190,7 +190,7 @@ func (h *mediator) removeStopped(ref string, who *pa.PID) (successor pa.Process,
 	if now := inbox.ProcessOf(h.sys.Proto(), who); known != nil && now != nil && now == known.process {
 		return now, nil
 	}
-	h.sys.SetExposed(who.Id, false)
+	h.sys.ServiceHandle().SetExposed(who.Id, false)
 	if known == nil {
 		return nil, nil
 	}
@@ -260,7 +260,7 @@ func (h *mediator) applyRow(t *topic, s subscription, who *pa.PID, row *gossipst
 		t.change(s, who, present, h.sys.Address())
 		h.total += len(t.all) - before
 		if present && isLocal {
-			t.groups[s.group].locals[who.Id] = local{h.outletAt(who), &backlog{mailboxLen: h.sys.MailboxLen(who)}}
+			t.groups[s.group].locals[who.Id] = local{h.outletAt(who), &backlog{mailboxLen: h.sys.ServiceHandle().MailboxLen(who)}}
 		}
 	}
 	if row != nil && !closing {

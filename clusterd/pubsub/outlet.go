@@ -179,7 +179,7 @@ func (o *outlet) send(b *binding, msg any) {
 		header, bare, from := pa.UnwrapEnvelope(msg)
 		m, err := b.convert(bare)
 		if err != nil {
-			sys.DeadLetter(o.to, from, bare, err)
+			sys.ServiceHandle().DeadLetter(o.to, from, bare, err)
 			return
 		}
 		if msg = m; header != nil || from != nil {

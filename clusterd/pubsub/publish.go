@@ -190,5 +190,5 @@ func (h *mediator) localOf(name, group string, who *pa.PID) (l local, ok bool) {
 }
 
 func (h *mediator) deadLetter(name string, msg any, reason error) {
-	h.sys.DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, pa.UnwrapEnvelopeMessage(msg), reason)
+	h.sys.ServiceHandle().DeadLetter(&pa.PID{Address: h.sys.Address(), Id: prefix + name}, nil, pa.UnwrapEnvelopeMessage(msg), reason)
 }

@@ -247,10 +247,10 @@ func (host) Install(n *clusterd.Node) error {
 	}
 	tables.SharedView(all, table, func() (*mediator, *tables.Watcher) { return h, &tables.Watcher{Changed: h.handleChange} })
 	all.ObserveLoading(h)
-	n.System().HandlePrefix(prefix, inbox.Func(h.receive))
+	n.System().ServiceHandle().HandlePrefix(prefix, inbox.Func(h.receive))
 	topics.IgnoreReplies(h.sys)
 	barrier.AddBuffer(h.sys, h.pending.flush)
-	h.sys.HandlePrefix(leaveID, inbox.Func(h.receiveLeave))
+	h.sys.ServiceHandle().HandlePrefix(leaveID, inbox.Func(h.receiveLeave))
 	n.OnLeave(clusterd.HandedOver, "deliver messages to subscribers", h.leave)
 	return nil
 }

@@ -199,7 +199,7 @@ func (b *consumer[M]) Receive(c *actor.Context[any], m any) error {
 		b.flush()
 		return nil
 	default:
-		c.System().DeadLetter(c.Self().PID(), nil, m, fmt.Errorf("%w: a reliable consumer accepts only messages from producers, not %T", actor.ErrMessageType, m))
+		c.System().ServiceHandle().DeadLetter(c.Self().PID(), nil, m, fmt.Errorf("%w: a reliable consumer accepts only messages from producers, not %T", actor.ErrMessageType, m))
 		return nil
 	}
 	b.scheduleAcks(c)
@@ -229,7 +229,7 @@ func (b *consumer[M]) handleLetter(c *actor.Context[any], l *reliablepb.Letter) 
 	}
 	msg, err := unpack[M](l.Message)
 	if err != nil { // confirm it, since a redelivery would fail too
-		c.System().DeadLetter(c.Self().PID(), nil, l, fmt.Errorf("%w: %w", actor.ErrMessageType, err))
+		c.System().ServiceHandle().DeadLetter(c.Self().PID(), nil, l, fmt.Errorf("%w: %w", actor.ErrMessageType, err))
 		b.core.Confirm(l.Producer, l.Stream, l.Seq)
 		return nil
 	}
@@ -334,7 +334,7 @@ func (b *consumer[M]) flush() {
 // Started calls the handler's Started method, if it has one.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
 	c.Self().Tell(startMarker{by: b.core})
-	c.System().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]())
+	c.System().ServiceHandle().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]())
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}

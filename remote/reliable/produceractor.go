@@ -154,7 +154,7 @@ func (b *producer) Receive(c *actor.Context[any], m any) error {
 		c.Reply(outcome{b.handleOffer(c, m)})
 	case *toldOffer:
 		if err := b.handleOffer(c, &m.offer); err != nil {
-			c.System().DeadLetter(m.producer, nil, m, err)
+			c.System().ServiceHandle().DeadLetter(m.producer, nil, m, err)
 		}
 	case *reliablepb.Ack:
 		if err := b.core.Ack(time.Now(), m); errors.Is(err, flow.ErrQueueBehind) && !b.loggedBehind {

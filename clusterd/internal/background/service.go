@@ -46,7 +46,7 @@ func New(n *clusterd.Node, name string) Service {
 // Attach attaches the embedding service to its node, and publishes value in the member's Meta.
 // Incoming messages are decoded into the result of newMessage and put into the inbox.
 func (s *Service) Attach(of clusterd.Attached, value string, newMessage func() proto.Message) error {
-	s.Node.System().HandlePrefix(ID(s.name), inbox.Repeated{Func: func(_ *pa.PID, msg any) {
+	s.Node.System().ServiceHandle().HandlePrefix(ID(s.name), inbox.Repeated{Func: func(_ *pa.PID, msg any) {
 		_, m, _ := pa.UnwrapEnvelope(msg)
 		if b, ok := m.([]byte); ok {
 			if in := newMessage(); proto.Unmarshal(b, in) == nil {

@@ -253,7 +253,7 @@ func (x *behaviorExecutor) reject(m *call, err error) {
 		x.run.noteFailedSend(m.key(), msg.taken.Shard, msg.Send, err.Error())
 	default:
 		if m.from == nil {
-			x.rt.sys.DeadLetter(receiverPID(m.key(), x.rt.sys), nil, m.msg, err)
+			x.rt.sys.ServiceHandle().DeadLetter(receiverPID(m.key(), x.rt.sys), nil, m.msg, err)
 		}
 		x.rt.refuse(m.from, err)
 	}
@@ -281,7 +281,7 @@ func (x *behaviorExecutor) undo(c *Context, m *call, err error) {
 	default:
 		x.queueStart(c.entity)
 		if m.from == nil || errors.As(err, new(WrongTypeError)) {
-			x.rt.sys.DeadLetter(receiverPID(c.entity.key, x.rt.sys), m.from, m.msg, err)
+			x.rt.sys.ServiceHandle().DeadLetter(receiverPID(c.entity.key, x.rt.sys), m.from, m.msg, err)
 			return
 		}
 	}

@@ -101,7 +101,7 @@ func (c *courier) ask(p outbox.Packet, now time.Time) {
 		c.asked(p, err, now)
 		return
 	}
-	ctx, _ := c.rt.sys.TraceOf(c.run.ctx, decodeTrace(s.GetTrace()))
+	ctx, _ := c.rt.sys.ServiceHandle().TraceOf(c.run.ctx, decodeTrace(s.GetTrace()))
 	c.run.shard.relay.ask(askRequest{ctx, ref.With(msg).Ack(), p})
 }
 

@@ -61,7 +61,7 @@ func TestStoppedListerRefusesAtOnce(t *testing.T) {
 		sys := newManualShard(t).shard.rt.sys
 		stopped := router.ProcessFunc(func(_ string, msg any) {
 			_, m, from := pa.UnwrapEnvelope(msg)
-			sys.DeadLetter(nil, nil, listCall{m.(*durablepb.List), from}, actor.ErrStopped)
+			sys.ServiceHandle().DeadLetter(nil, nil, listCall{m.(*durablepb.List), from}, actor.ErrStopped)
 		})
 		pid, _ := sys.Proto().ProcessRegistry.Add(stopped, "lister")
 		if _, err := actor.Ask[any](t.Context(), actor.RefOf[any](sys, pid).With(new(durablepb.List)).Within(pageTimeout)); !errors.Is(err, actor.ErrStopped) {

@@ -167,7 +167,7 @@ func newLister(rt *Runtime) error {
 			l.Tell(listCall{ask, from})
 		}
 	})
-	rt.sys.HandlePrefix(listID, in) // for other nodes
+	rt.sys.ServiceHandle().HandlePrefix(listID, in) // for other nodes
 	rt.sys.Proto().ProcessRegistry.Add(in, listID)
 	return nil
 }

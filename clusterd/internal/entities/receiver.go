@@ -25,10 +25,10 @@ func (rt *Runtime) undelivered(to shardstate.Key, m *durablepb.Send, reason erro
 	rt.undeliveredSends.Add(1)
 	msg, err := shardstate.Decode(shardstate.Message{Type: m.GetType(), Data: m.GetData()})
 	if err != nil {
-		rt.sys.DeadLetter(receiverPID(to, rt.sys), nil, m, reason)
+		rt.sys.ServiceHandle().DeadLetter(receiverPID(to, rt.sys), nil, m, reason)
 		return
 	}
-	rt.sys.DeadLetter(receiverPID(to, rt.sys), nil, msg, reason)
+	rt.sys.ServiceHandle().DeadLetter(receiverPID(to, rt.sys), nil, msg, reason)
 }
 
 // describeReceiver returns a receiver's name for the log.

@@ -232,7 +232,7 @@ func (rt *Runtime) refuse(to *pa.PID, err error) {
 	if !errors.As(err, &f) {
 		err = failure(err)
 	}
-	rt.sys.Fail(to, err)
+	rt.sys.ServiceHandle().Fail(to, err)
 }
 
 // undeliverable fails a message that found no primary. Its caller gets the error; without one it is a dead
@@ -259,7 +259,7 @@ func (rt *Runtime) undeliverable(kind, id string, msg any, reason error) {
 		rt.refuse(from, reason)
 		return
 	}
-	rt.sys.DeadLetter(entityPID(kind, id), nil, m, reason)
+	rt.sys.ServiceHandle().DeadLetter(entityPID(kind, id), nil, m, reason)
 }
 
 // isPortable reports whether nodes can send each other an answer.

@@ -72,7 +72,7 @@ func (s *shard) HasRoom(kind string, msg any, factor int) bool {
 	if shardstate.IsTyped(kind) {
 		return true
 	}
-	if gauge := s.rt.sys.Memory(); gauge.Full() && factor == 1 { // a former primary has accepted the others
+	if gauge := s.rt.sys.ServiceHandle().Memory(); gauge.Full() && factor == 1 { // a former primary has accepted the others
 		if queue, _ := s.calls.sample(time.Time{}); gauge.Refuses(queue.Queued) {
 			return false
 		}
@@ -163,5 +163,5 @@ func (s *shard) close() {
 
 // dropStopped makes a call a dead letter, like a message in the mailbox of any actor that has stopped.
 func (s *shard) dropStopped(m *call) {
-	s.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrStopped)
+	s.rt.sys.ServiceHandle().DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrStopped)
 }

@@ -36,14 +36,14 @@ func (c *Context) startHandlerSpan(m *call) (span trace.Span) {
 	if send, ok := m.msg.(incomingSend); ok {
 		header = decodeTrace(send.GetTrace())
 	}
-	if ctx, traced := c.run.rt.sys.TraceOf(c.run.ctx, header); traced {
+	if ctx, traced := c.run.rt.sys.ServiceHandle().TraceOf(c.run.ctx, header); traced {
 		c.trace, span = c.startSpan(ctx, "handle "+m.kind.Name, handlerSpanKind(m.from != nil), m)
 	}
 	return span
 }
 
 func (c *Context) startSpan(ctx context.Context, name string, kind trace.SpanKind, m *call) (context.Context, trace.Span) {
-	ctx, span := c.run.rt.sys.Trace(ctx, name, kind, m.kind.Name+"/"+m.id, m.msg)
+	ctx, span := c.run.rt.sys.ServiceHandle().Trace(ctx, name, kind, m.kind.Name+"/"+m.id, m.msg)
 	switch wrapper := m.msg.(type) {
 	case incomingSend:
 		span.SetAttributes(attribute.String("pando.message", wrapper.GetType()))
@@ -59,7 +59,7 @@ func (rt *Runtime) startTypedSpan(ctx context.Context, c *userCall) (context.Con
 	if c.isAttempt {
 		operation = "attempt "
 	}
-	ctx, span := rt.sys.Trace(ctx, operation+c.key.Kind, handlerSpanKind(c.hasCaller), kind+"/"+c.key.ID, &durablepb.Call{Method: c.method.Name})
+	ctx, span := rt.sys.ServiceHandle().Trace(ctx, operation+c.key.Kind, handlerSpanKind(c.hasCaller), kind+"/"+c.key.ID, &durablepb.Call{Method: c.method.Name})
 	span.SetAttributes(attribute.String("pando.kind", kind))
 	return ctx, span
 }

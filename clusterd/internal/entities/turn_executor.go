@@ -210,7 +210,7 @@ func (x *turnExecutor) accept(m *call) {
 		}
 	default:
 		x.queue.release(m)
-		x.rt.sys.DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrMessageType)
+		x.rt.sys.ServiceHandle().DeadLetter(entityPID(m.kind.Name, m.id), m.from, m.msg, actor.ErrMessageType)
 	}
 }
 

@@ -129,7 +129,7 @@ func (rt *Runtime) observe(ctx context.Context, c *userCall, f func(context.Cont
 	kind, began := typed.DeclaredName(c.key.Kind), time.Now()
 	var span trace.Span
 	var header map[string]string
-	if parent, traced := rt.sys.TraceOf(ctx, c.header); traced {
+	if parent, traced := rt.sys.ServiceHandle().TraceOf(ctx, c.header); traced {
 		ctx, span = rt.startTypedSpan(parent, c)
 		header = actor.TraceHeader(ctx, nil)
 	}

@@ -50,5 +50,5 @@ func Relayed(sys *actor.System, msg any) any {
 
 // IgnoreReplies discards what other nodes send to a stamp when its publication becomes a dead letter.
 func IgnoreReplies(sys *actor.System) {
-	sys.HandlePrefix(stampPrefix, inbox.Func(func(*pa.PID, any) {}))
+	sys.ServiceHandle().HandlePrefix(stampPrefix, inbox.Func(func(*pa.PID, any) {}))
 }

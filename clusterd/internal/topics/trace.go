@@ -19,10 +19,10 @@ func StartSpan[M any](ctx context.Context, sys *actor.System, topic string, m M)
 	if trace.SpanContextFromContext(ctx).IsValid() {
 		header = actor.TraceHeader(ctx, nil)
 	}
-	if _, traced := sys.TraceOf(ctx, header); !traced {
+	if _, traced := sys.ServiceHandle().TraceOf(ctx, header); !traced {
 		return nil, func(error) {}
 	}
-	ctx, span := sys.Trace(ctx, "publish", trace.SpanKindProducer, topic, m)
+	ctx, span := sys.ServiceHandle().Trace(ctx, "publish", trace.SpanKindProducer, topic, m)
 	span.SetAttributes(attribute.String("messaging.destination.name", strings.ToValidUTF8(topic, "\uFFFD")))
 	return actor.TraceHeader(ctx, nil), func(err error) {
 		actor.TraceError(span, err)

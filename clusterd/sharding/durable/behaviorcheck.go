@@ -35,5 +35,5 @@ func (c *behaviorChecker) check(sys *actor.System, log *slog.Logger, behavior an
 		log.Warn("durable behavior is neither Stateful nor Sourced, so its fields are not stored", "kind", c.kind, "behavior", t.String(),
 			"remedy", "if it needs no state, let State return new(emptypb.Empty)")
 	}
-	sys.CheckBehavior(behavior, optional...)
+	sys.ServiceHandle().CheckBehavior(behavior, optional...)
 }

@@ -37,7 +37,7 @@ func (dr *Driver) setReplicaMemory(shard uint32, heapBytes int) {
 // Config.MemoryLimit, the limit of the process applies while the live heap is near it.
 func (dr *Driver) checkMemory(now time.Time) {
 	limit, needed, wasFull := dr.cfg.MemoryLimit, dr.memory.needed.Load(), dr.memory.full.Load()
-	if gauge := dr.sys.Memory(); limit == 0 && gauge.Full() {
+	if gauge := dr.sys.ServiceHandle().Memory(); limit == 0 && gauge.Full() {
 		// The shards stop growing only if they are a cause, and not for a slow actor beside them.
 		_, process := gauge.Reading()
 		limit = int64(process)

@@ -30,7 +30,7 @@ type Process struct {
 func NewProcess(sys *actor.System) *Process {
 	p := &Process{sys: sys}
 	p.Renew()
-	sys.HandlePrefix(processID, router.ProcessFunc(func(_ string, msg any) {
+	sys.ServiceHandle().HandlePrefix(processID, router.ProcessFunc(func(_ string, msg any) {
 		if _, _, from := pa.UnwrapEnvelope(msg); from != nil {
 			sys.Proto().Root.Send(from, p.Self())
 		}

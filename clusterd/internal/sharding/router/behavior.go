@@ -98,7 +98,7 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 		}
 	}
 	b.entity.queue.slot.host.noteBehavior(b.user)
-	c.System().CheckBehavior(b.user, reflect.TypeFor[mover](),
+	c.System().ServiceHandle().CheckBehavior(b.user, reflect.TypeFor[mover](),
 		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
 	var afterStarted func()
 	if s := b.entity.queue.saver; s != nil {

@@ -19,7 +19,7 @@ func TestFlushMarkerIsAnsweredAndNotDelivered(t *testing.T) {
 			return ProcessFunc(func(_ string, msg any) { answered = msg.(*shardpb.Flushed).GetTicket() }), to.Address == "old:1" && to.Id == flushedID
 		})
 		to := a.address(target{kind: "counter", id: "7", hops: 1}, member.Node{Address: a.self, UID: a.sys.UID()})
-		a.sys.Deliver(to.Id, nil, &shardpb.Flush{Address: "old:1", Ticket: 5})
+		a.sys.ServiceHandle().Deliver(to.Id, nil, &shardpb.Flush{Address: "old:1", Ticket: 5})
 		synctest.Wait()
 		if running, dead := a.Running.Load(), a.sys.DeadLetters(); answered != 5 || running != 0 || dead != (actor.DeadLetterCounts{}) {
 			t.Errorf("got ticket %d, %d entities and dead letters %+v; want ticket 5 and nothing else", answered, running, dead)

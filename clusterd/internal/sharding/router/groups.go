@@ -74,10 +74,10 @@ func NewGroups(cfg GroupsConfig) (*Groups, error) {
 	g.order.shards = make([]orderedShard, cfg.Shards)
 	g.order.ctx, g.order.cancel = context.WithCancel(context.Background())
 	if cfg.Peers != nil {
-		r.sys.HandlePrefix(shardRequestPrefix, requestProcess{g.receiveRequest})
+		r.sys.ServiceHandle().HandlePrefix(shardRequestPrefix, requestProcess{g.receiveRequest})
 		barrier.AddBuffer(r.sys, g.awaitSent)
 	}
-	r.sys.HandlePrefix(groupPrefix, ProcessFunc(g.receive))
+	r.sys.ServiceHandle().HandlePrefix(groupPrefix, ProcessFunc(g.receive))
 	return g, nil
 }
 

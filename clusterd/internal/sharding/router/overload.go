@@ -91,7 +91,7 @@ func (e *entity) judge(msg any) (handle, measured bool) {
 		host.droppedAsks.Add(1)
 	case shedding.TooLate:
 		host.refused.Add(1)
-		e.tokens.sys.DeadLetter(target{kind: q.slot.kind, id: q.id}.ref(), env.Sender, env.Message, errTooLate)
+		e.tokens.sys.ServiceHandle().DeadLetter(target{kind: q.slot.kind, id: q.id}.ref(), env.Sender, env.Message, errTooLate)
 	default:
 		return true, true
 	}

@@ -69,7 +69,7 @@ func getOrCreate(sys *actor.System, poke func()) *Router {
 	if r := Of(sys); r != nil {
 		return r
 	}
-	r := &Router{sys: sys, memory: sys.Memory(), self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
+	r := &Router{sys: sys, memory: sys.ServiceHandle().Memory(), self: sys.Address(), origin: originOf(member.Node{Address: sys.Address()}), poke: poke}
 	r.Meter = meter.New(r.self)
 	r.bindNode()
 	r.table.kinds.Store(&map[string]*kindTable{})
@@ -262,7 +262,7 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 	if t.hops == 0 {
 		t.origin = r.origin
 		if env, ok := msg.(*pa.MessageEnvelope); ok {
-			r.sys.SetAskTarget(env.Sender, rt.node)
+			r.sys.ServiceHandle().SetAskTarget(env.Sender, rt.node)
 		}
 	}
 	if t.requeued {

@@ -17,7 +17,7 @@ import (
 type route struct {
 	to     member.Node // zero if unknown
 	epoch  uint64
-	node   *pa.PID     // the PID form of to, for [actor.System.SetAskTarget]
+	node   *pa.PID     // the PID form of to, for [actor.ServiceHandle.SetAskTarget]
 	table  *kindTable  // the table that has the route
 	link   *link       // records the messages that need a confirmation
 	closed *closure    // nil if this node's own messages may take the route

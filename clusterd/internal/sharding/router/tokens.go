@@ -91,8 +91,8 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 	t.waits.Store(newWaits())
 	t.links.byNode = map[member.Node]*link{}
 	r.tokens = t
-	r.sys.HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
-	r.sys.HandlePrefix(requestPrefix, requestProcess{t.receiveRequest})
+	r.sys.ServiceHandle().HandlePrefix(tokenPrefix, ProcessFunc(t.receive))
+	r.sys.ServiceHandle().HandlePrefix(requestPrefix, requestProcess{t.receiveRequest})
 	barrier.AddBuffer(r.sys, t.awaitBuffered)
 	barrier.SetRelay(r.sys, func(ctx context.Context) error { return t.awaitLinks(ctx, func(*link) bool { return true }) })
 	health.Register(r.sys, t.failedStarts.findings)
@@ -205,7 +205,7 @@ func (t *Tokens) refuse(to target, msg any, reason error) {
 		reason = errInvalidName
 	}
 	_, m, from := pa.UnwrapEnvelope(msg)
-	t.sys.DeadLetter(to.ref(), from, m, reason)
+	t.sys.ServiceHandle().DeadLetter(to.ref(), from, m, reason)
 }
 
 func (t *Tokens) tryDeliver(s *slot, q *queue, to target, msg any) bool {

@@ -14,8 +14,8 @@ func (r *Router) traceForward(t target, msg any) {
 	if !ok || len(env.Header) == 0 {
 		return
 	}
-	if ctx, ok := r.sys.TraceOf(context.Background(), env.Header); ok {
-		_, span := r.sys.Trace(ctx, "forward "+t.kind, trace.SpanKindInternal, t.kind+"/"+t.id, env.Message)
+	if ctx, ok := r.sys.ServiceHandle().TraceOf(context.Background(), env.Header); ok {
+		_, span := r.sys.ServiceHandle().Trace(ctx, "forward "+t.kind, trace.SpanKindInternal, t.kind+"/"+t.id, env.Message)
 		span.End()
 	}
 }

@@ -50,7 +50,7 @@ func TestMemoryLimitRefusesNewAndBackloggedEntities(t *testing.T) {
 	for from, name := range map[int]string{1: "same node", 2: "other node"} {
 		t.Run(name, func(t *testing.T) {
 			clustertest.Run(t, 2, hostClickers, func(k *clustertest.Kit) {
-				ids, gauge := clickersOn(k, 1, 3), k.Node(1).System().Memory()
+				ids, gauge := clickersOn(k, 1, 3), k.Node(1).System().ServiceHandle().Memory()
 				slow, healthy, unused, elsewhere := ids[0], ids[1], ids[2], clickersOn(k, 2, 1)[0]
 				expect := func(id string, want int, wantErr error) {
 					k.T.Helper()
@@ -94,8 +94,8 @@ func TestMemoryLimitAcceptsMovedStatesAndMailboxes(t *testing.T) {
 			sharding.Ref(k.Node(1), clickers, ids[0]).Tell(10)
 		}
 		time.Sleep(time.Second)
-		k.Node(1).System().Memory().Set(100, 100)
-		k.Node(2).System().Memory().Set(100, 100)
+		k.Node(1).System().ServiceHandle().Memory().Set(100, 100)
+		k.Node(2).System().ServiceHandle().Memory().Set(100, 100)
 		if err := k.Node(2).Leave(k.T.Context()); err != nil {
 			k.T.Fatal(err)
 		}

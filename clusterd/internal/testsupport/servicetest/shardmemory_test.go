@@ -34,7 +34,7 @@ func TestShardsStopGrowingOnlyIfTheyFillTheMemory(t *testing.T) {
 			{"filled by shards", 100, 100, clusterd.ErrMemoryFull},
 			{"below it again", 10, 100, nil},
 		} {
-			node.System().Memory().Set(step.live, step.limit)
+			node.System().ServiceHandle().Memory().Set(step.live, step.limit)
 			time.Sleep(5 * time.Second)
 			if err := write.Call(k.T.Context(), node, step.name, "text"); !errors.Is(err, step.want) {
 				k.T.Errorf("%s: got %v, want %v", step.name, err, step.want)
@@ -66,7 +66,7 @@ func TestMemoryLimitRefusesDurableEntitiesWithABacklog(t *testing.T) {
 			apples.Tell(one)
 		}
 		time.Sleep(time.Second)
-		k.Node(1).System().Memory().Set(800<<20, 1000<<20)
+		k.Node(1).System().ServiceHandle().Memory().Set(800<<20, 1000<<20)
 		if _, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), apples.With(one)); !errors.Is(err, durable.ErrFull) {
 			k.T.Errorf("behind a backlog: got %v, want ErrFull", err)
 		}

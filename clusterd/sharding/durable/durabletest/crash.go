@@ -60,7 +60,7 @@ type link struct {
 func (l link) SendUserMessage(to *pa.PID, msg any) {
 	if l.net.down.Load() {
 		_, m, from := pa.UnwrapEnvelope(msg)
-		l.net.sys.DeadLetter(to, from, m, actor.ErrStopped)
+		l.net.sys.ServiceHandle().DeadLetter(to, from, m, actor.ErrStopped)
 		return
 	}
 	l.Process.SendUserMessage(to, msg)
