@@ -39,15 +39,26 @@ func Adapt[A, B any](to Ref[B], f func(A) B) Ref[A] {
 	if to.PID().Address != EntityAddress {
 		a.watchTarget()
 	}
-	if owner, ok := to.local().entityInbox().(adapterOwner); ok {
+	if owner := to.local().entity(); owner != nil {
 		owner.AddAdapter(a.self, reflect.TypeFor[A]())
 	}
 	return Ref[A]{RefData: refData{pid: a.self, sys: to.RefData.sys}}
 }
 
-// adapterOwner is the mailbox of an entity, whose subscriptions can pass from an adapter to its successor.
-type adapterOwner interface {
-	AddAdapter(pid *pa.PID, accepts reflect.Type)
+// anyAdapter is an adapter of any types.
+type anyAdapter interface {
+	target() *pa.PID
+	convert(msg any) (any, error)
+}
+
+// AdapterOf returns the receiver and the function of a running adapter of this system, or nils if pid is none. The
+// function still works after the adapter has stopped.
+func (h ServiceHandle) AdapterOf(pid *pa.PID) (target *pa.PID, convert func(any) (any, error)) {
+	p, _ := h.sys.proto.ProcessRegistry.GetLocal(pid.Id)
+	if a, ok := p.(anyAdapter); ok {
+		return a.target(), a.convert
+	}
+	return nil, nil
 }
 
 // adapter is a process without a mailbox.
@@ -82,8 +93,8 @@ func (a *adapter[A, B]) SendUserMessage(_ *pa.PID, msg any) {
 	}
 }
 
-// AdapterTarget returns the receiver of the mapped messages.
-func (a *adapter[A, B]) AdapterTarget() *pa.PID { return a.to.PID() }
+// target returns the receiver of the mapped messages.
+func (a *adapter[A, B]) target() *pa.PID { return a.to.PID() }
 
 // SendWait maps a message and waits for room at the target.
 func (a *adapter[A, B]) SendWait(ctx context.Context, _ *pa.PID, msg any) error {
@@ -105,11 +116,11 @@ func (a *adapter[A, B]) adapt(msg any) (m any, err error) {
 	if a.terminated.Load() {
 		return m, ErrStopped
 	}
-	return a.Convert(msg)
+	return a.convert(msg)
 }
 
-// Convert maps a message, even if the adapter has stopped.
-func (a *adapter[A, B]) Convert(msg any) (m any, err error) {
+// convert maps a message, even if the adapter has stopped.
+func (a *adapter[A, B]) convert(msg any) (m any, err error) {
 	in, ok := msg.(A)
 	if !ok {
 		return m, withText(ErrMessageType, fmt.Sprintf("actor: this adapter accepts %v, not %T", reflect.TypeFor[A](), msg))

@@ -2,15 +2,11 @@ package actor
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// Package client finds this method by type assertion.
-var _ interface {
-	TrackAsks(func(*pa.PID) bool) func() bool
-} = (*askTable)(nil)
-
 // TrackAsks returns a function that reports whether all asks have ended that now wait for a matching
-// target; see [ServiceHandle.SetAskTarget]. That function is not safe for concurrent use. Package client finds
-// this method on the process of pending asks, and uses it to keep a leaving gateway until its replies arrive.
-func (a *askTable) TrackAsks(match func(target *pa.PID) bool) (ended func() bool) {
+// target; see [ServiceHandle.SetAskTarget]. That function is not safe for concurrent use. A client
+// uses it to keep a leaving gateway until its replies arrive.
+func (h ServiceHandle) TrackAsks(match func(target *pa.PID) bool) (ended func() bool) {
+	a := h.sys.asks
 	var open []uint64
 	for i := range a.shards {
 		sh := &a.shards[i]

@@ -2,24 +2,9 @@ package actor
 
 import pa "github.com/asynkron/protoactor-go/actor"
 
-// entityInbox is the mailbox of an entity. Tells to the entity's ref can be delayed on their way there.
-type entityInbox interface {
-	// PostBehindTells queues a message behind the tells that a node has sent. node is "" for this one.
-	PostBehindTells(msg any, node string)
-}
-
-// entityInbox returns nil unless the actor is an entity. c may be nil.
-func (c *core) entityInbox() entityInbox {
-	if c == nil || c.hasDefaultMailbox() {
-		return nil
-	}
-	e, _ := c.custom.Mailbox.(entityInbox)
-	return e
-}
-
 // postTerminated queues t behind the messages of the actor that has stopped. Any goroutine may call it.
 func (c *core) postTerminated(t *pa.Terminated) {
-	switch e := c.entityInbox(); {
+	switch e := c.entity(); {
 	case e == nil:
 		c.postUser((*queuedTerminated)(t))
 	case t.Who == nil || c.sys.isLocal(t.Who):
@@ -31,7 +16,7 @@ func (c *core) postTerminated(t *pa.Terminated) {
 
 // postFrom is post for an answer that stays behind the tells of a node.
 func (a *askContinuation) postFrom(node string, answer any) {
-	if e := a.core.entityInbox(); e != nil {
+	if e := a.core.entity(); e != nil {
 		a.answer = answer
 		e.PostBehindTells(a, node)
 	} else {

@@ -192,8 +192,20 @@ func (c *core) queue() messageCounter {
 	return c.custom
 }
 
-// backPressurer is a [mailbox.Box], or a mailbox around one.
-type backPressurer interface{ BackPressures() bool }
+// The optional methods of a custom mailbox. A [mailbox.Box] has them all, and so has a mailbox that embeds one.
+type (
+	backPressurer   interface{ BackPressures() bool }
+	closableMailbox interface{ Close(each func(any)) }
+	discarder       interface{ Discard(void func(any) bool) }
+	loadReporter    interface{ Load() int }
+)
+
+var _ interface {
+	backPressurer
+	closableMailbox
+	discarder
+	loadReporter
+} = (*mailbox.Box)(nil)
 
 // backPressures reports whether senders may wait for room in the mailbox.
 func (c *core) backPressures() bool {
@@ -254,12 +266,6 @@ func (c *core) discardStale() (own int) {
 	}
 	return own
 }
-
-// discarder is a [mailbox.Box], or a mailbox around one.
-type discarder interface{ Discard(void func(any) bool) }
-
-// closableMailbox is a [mailbox.Box], or a mailbox around one.
-type closableMailbox interface{ Close(each func(any)) }
 
 // closeMailbox ends the mailbox; what is in it becomes dead letters.
 func (c *core) closeMailbox() {

@@ -30,12 +30,10 @@ func (s *System) forgetDeferred(asker *pa.PID) {
 
 func isForeignAsker(pid *pa.PID) bool { return isAsker(pid) && pid.Address != askAddress }
 
-var _ interface{ FailDeferred() } = (*askTable)(nil)
-
-// FailDeferred fails the deferred asks with ErrNodeRemoved. Package clusterd finds this method on the process
-// of pending asks, and calls it when a leaving node sends its last replies.
-func (a *askTable) FailDeferred() {
-	s := a.sys
+// FailDeferredAsks fails the asks that entities have left open on this node with ErrNodeRemoved. A leaving node
+// calls it when it sends its last replies.
+func (h ServiceHandle) FailDeferredAsks() {
+	s := h.sys
 	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s has left before it replied", ErrNodeRemoved, s.Address())))
 	for _, asker := range s.forwarded.removeNode(deferredHere.Address, 0) {
 		s.send(asker, gone)

@@ -152,23 +152,12 @@ func (c *core) afterCallback() {
 	}
 }
 
-// plannedStopper is the mailbox of an entity. It keeps the entity's own messages for its successor, so
-// the entity stops at once, and only its children drain.
-type plannedStopper interface {
-	// StopIsPlanned reports whether the entity is moving or being passivated, and still has its lease.
-	StopIsPlanned() bool
-	// StopIsOverdue reports whether a leave needs its remaining time to move the entity's state.
-	StopIsOverdue() bool
-	// ReportUnfinishedChildren is called if a planned stop has cost a descendant some of its queued work.
-	ReportUnfinishedChildren()
-}
-
 func (c *core) isPlannedEntityStop() bool {
-	if c.phase != stopping || c.failed || c.hasDefaultMailbox() {
+	if c.phase != stopping || c.failed {
 		return false
 	}
-	e, ok := c.custom.Mailbox.(plannedStopper)
-	return ok && e.StopIsPlanned()
+	e := c.entity()
+	return e != nil && e.StopIsPlanned()
 }
 
 // handleDrainCheck ends a wait whose time is over.
@@ -191,7 +180,7 @@ func (c *core) childrenMayContinue() bool {
 	if d.probe.answered.Swap(false) {
 		d.deadline = time.Now().Add(drainTimeout)
 	}
-	return c.isPlannedEntityStop() && time.Now().Before(d.deadline) && !c.custom.Mailbox.(plannedStopper).StopIsOverdue()
+	return c.isPlannedEntityStop() && time.Now().Before(d.deadline) && !c.entity().StopIsOverdue()
 }
 
 func (c *core) probeChildren(p *progressProbe) {
@@ -256,10 +245,7 @@ func (d *drain) childrenLeftWork() bool {
 }
 
 func (c *core) reportUnfinishedChildren() {
-	if c.hasDefaultMailbox() {
-		return
-	}
-	if e, ok := c.custom.Mailbox.(plannedStopper); ok {
+	if e := c.entity(); e != nil {
 		e.ReportUnfinishedChildren()
 	}
 }

@@ -45,16 +45,11 @@ func (c *core) logError(text string, err error, attrs ...any) {
 	c.sys.throttled.Error(text, attrs...)
 }
 
-// loggedMailbox is the mailbox of an entity, which names the entity in the log.
-type loggedMailbox interface{ LogAttrs() []any }
-
 // logAttrs adds the attributes that identify the actor and its entity.
 func (c *core) logAttrs(more ...any) []any {
 	attrs := append([]any{"actor", c.sys.format(c.self())}, more...)
-	if !c.hasDefaultMailbox() {
-		if entity, ok := c.custom.Mailbox.(loggedMailbox); ok {
-			attrs = append(attrs, entity.LogAttrs()...)
-		}
+	if entity := c.entity(); entity != nil {
+		attrs = append(attrs, entity.LogAttrs()...)
 	}
 	return attrs
 }

@@ -14,15 +14,11 @@ import (
 // errNoTime is not the error of the context, which would mean that the whole leave has timed out.
 var errNoTime = errors.New("its time has run out")
 
-var _ interface {
-	StopStoppers(context.Context) (bool, error)
-} = (*guardian)(nil)
-
-// StopStoppers stops those actors like [Stop], all at once, and reports whether there were any. Package queuedwork
-// finds it by type assertion.
-func (g *guardian) StopStoppers(ctx context.Context) (found bool, err error) {
+// StopStoppers stops the spawned actors that have a Stopped method like [Stop], all at once, and reports whether
+// there were any. It returns an error if they leave work unfinished, or ctx ends.
+func (h ServiceHandle) StopStoppers(ctx context.Context) (found bool, err error) {
 	stop := &leaveStop{ctx: ctx}
-	for _, c := range g.sys.cells() {
+	for _, c := range h.sys.cells() {
 		if root := c.spawnedRoot(); root != nil {
 			stop.checks.add()
 			c.postSystem(stopperCheck{stop, root})
@@ -34,7 +30,7 @@ func (g *guardian) StopStoppers(ctx context.Context) (found bool, err error) {
 	for root, waiter := range stop.waiters.Range {
 		found = true
 		if failure := waiter.(*stopWaiter).await(); failure != nil && err == nil {
-			err = stopError(g.sys, root.(*core).self, failure)
+			err = stopError(h.sys, root.(*core).self, failure)
 		}
 	}
 	return found, err
@@ -70,7 +66,7 @@ func (c *core) spawnedRoot() *core {
 	for c != nil && c.parent != c.sys.guardian.self {
 		c = c.sys.coreOf(c.parent)
 	}
-	if c == nil || c.entityInbox() != nil {
+	if c == nil || c.entity() != nil {
 		return nil
 	}
 	if _, service := c.config.supervisor.(serviceSupervisor); service {

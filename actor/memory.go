@@ -15,6 +15,15 @@ var errNoMemory = fmt.Errorf("%w: the actor has a backlog, and its process is ne
 // Memory returns the gauge by which the system refuses messages.
 func (h ServiceHandle) Memory() *proclimit.Gauge { return h.sys.memory }
 
+// CustomMailbox returns the mailbox that [WithMailbox] has made for a running actor of this system, or nil.
+func (h ServiceHandle) CustomMailbox(pid *pa.PID) pa.Mailbox {
+	p, _ := h.sys.proto.ProcessRegistry.GetLocal(pid.Id)
+	if p, ok := p.(*process); ok && p.custom != nil {
+		return p.custom.Mailbox
+	}
+	return nil
+}
+
 // MailboxLen returns a function that counts the messages that wait for a local actor, or for the local
 // target of an adapter. It returns nil for any other receiver.
 func (h ServiceHandle) MailboxLen(pid *pa.PID) func() int {
@@ -24,8 +33,8 @@ func (h ServiceHandle) MailboxLen(pid *pa.PID) func() int {
 	switch p, _ := h.sys.proto.ProcessRegistry.GetLocal(pid.Id); p := p.(type) {
 	case *process:
 		return (*core)(p).queue().UserMessageCount
-	case interface{ AdapterTarget() *pa.PID }:
-		return h.MailboxLen(p.AdapterTarget())
+	case anyAdapter:
+		return h.MailboxLen(p.target())
 	}
 	return nil
 }
@@ -44,11 +53,9 @@ func (h ServiceHandle) FullestMailbox() (name string, waiting int) {
 
 // describe names an actor by its kind or message type, because names may contain users' data.
 func (c *core) describe() string {
-	if !c.hasDefaultMailbox() {
-		if e, ok := c.custom.Mailbox.(entityMailbox); ok {
-			kind, _ := e.EntityName()
-			return "an entity of the kind " + kind
-		}
+	if e := c.entity(); e != nil {
+		kind, _ := e.EntityName()
+		return "an entity of the kind " + kind
 	}
 	if typed, ok := c.h.(interface{ messageType() reflect.Type }); ok {
 		return "an actor that accepts " + typed.messageType().String()

@@ -56,11 +56,8 @@ func (c *core) askTag() uint64 {
 
 // orderKeySuffix returns what an entity appends to the id of its actor, or "" for any other actor.
 func (c *core) orderKeySuffix() string {
-	if c.hasDefaultMailbox() {
-		return ""
-	}
-	e, ok := c.custom.Mailbox.(entityMailbox)
-	if !ok {
+	e := c.entity()
+	if e == nil {
 		return ""
 	}
 	kind, id := e.EntityName()

@@ -25,15 +25,13 @@ const (
 	steadyQueue = 2
 )
 
-var _ interface{ AwaitQueues(context.Context) error } = (*guardian)(nil)
-
-// AwaitQueues waits until the actors have handled their queued and stashed messages, and answered the asks that
-// wait for Go or AskThen. It returns an error if ctx ends before that. Package queuedwork finds it by type assertion.
-func (g *guardian) AwaitQueues(ctx context.Context) error {
+// AwaitQueues waits until the actors, including in-memory entities, have handled their queued and stashed messages,
+// and answered the asks that wait for Go or AskThen. They keep running. It returns an error if ctx ends before that.
+func (h ServiceHandle) AwaitQueues(ctx context.Context) error {
 	seen, fewest := map[*core]bool{}, math.MaxInt
 	var sole *core // the only actor that has worked, so that no other has sent it anything
 	for pass, steady := 0, 0; pass < maxPasses && steady < steadyPasses; pass++ {
-		checks := g.sys.beginChecks(sole, pass < askPasses)
+		checks := h.sys.beginChecks(sole, pass < askPasses)
 		isNew := func(q *queueCheck) bool { return !seen[q.core] || q.backlog.Load() }
 		if left := awaitChecks(ctx, slices.Clone(checks)); len(left) > 0 {
 			return unfinishedError(slices.DeleteFunc(left, func(q *queueCheck) bool { return !q.busy.Load() || !isNew(q) }))
@@ -102,7 +100,7 @@ func unfinishedError(open []*queueCheck) error {
 	}
 	c := open[0].core
 	example := c.sys.format(c.self())
-	if entity, ok := c.enclosingEntity().(entityMailbox); ok {
+	if entity := c.enclosingEntity(); entity != nil {
 		kind, id := entity.EntityName()
 		example = fmt.Sprintf("the entity %q of kind %q", id, kind)
 	}

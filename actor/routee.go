@@ -41,7 +41,7 @@ func (c *core) loadFunc() func() int {
 	if c.hasDefaultMailbox() {
 		return c.box.Load
 	}
-	if b, ok := c.custom.Mailbox.(interface{ Load() int }); ok {
+	if b, ok := c.custom.Mailbox.(loadReporter); ok {
 		return b.Load
 	}
 	return c.custom.UserMessageCount

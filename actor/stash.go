@@ -149,15 +149,9 @@ func (c *cell[M]) replayStash() {
 	}
 }
 
-// postponer is the mailbox of an entity, which can be paused.
-type postponer interface{ Postpone(msg any) bool }
-
 // tryPostpone reports whether the mailbox is paused, as that of an entity without a lease is. If
 // so, the mailbox has queued f ahead of all its messages.
 func (c *core) tryPostpone(f func()) bool {
-	if c.hasDefaultMailbox() {
-		return false
-	}
-	b, ok := c.custom.Mailbox.(postponer)
-	return ok && b.Postpone(&signal{gen: c.gen, run: f})
+	e := c.entity()
+	return e != nil && e.Postpone(&signal{gen: c.gen, run: f})
 }

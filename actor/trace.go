@@ -201,19 +201,14 @@ func (c *core) handleTraced() bool {
 	return true
 }
 
-// entityMailbox is the mailbox of an entity, whose actor has only a generated name.
-type entityMailbox interface{ EntityName() (kind, id string) }
-
 func (c *core) startHandlerSpan(ctx context.Context) (context.Context, trace.Span) {
 	kind := trace.SpanKindConsumer
 	if isAsker(c.env.Sender) {
 		kind = trace.SpanKindServer
 	}
-	if !c.hasDefaultMailbox() {
-		if e, ok := c.custom.Mailbox.(entityMailbox); ok {
-			entityKind, id := e.EntityName()
-			return c.sys.ServiceHandle().Trace(ctx, "handle "+entityKind, kind, entityKind+"/"+id, c.msg)
-		}
+	if e := c.entity(); e != nil {
+		entityKind, id := e.EntityName()
+		return c.sys.ServiceHandle().Trace(ctx, "handle "+entityKind, kind, entityKind+"/"+id, c.msg)
 	}
 	return c.sys.ServiceHandle().Trace(ctx, "handle", kind, c.sys.format(c.self()), c.msg)
 }

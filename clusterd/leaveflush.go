@@ -7,26 +7,17 @@ import (
 	"slices"
 	"time"
 
-	pa "github.com/asynkron/protoactor-go/actor"
-
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
-	"github.com/pando-go/pando/clusterd/internal/queuedwork"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it
 // travels on the control lane. So a leaving node flushes its send queues first.
 
-// deferredAsks is package actor's process of pending asks.
-type deferredAsks interface{ FailDeferred() }
-
 // failDeferredAsks fails the asks that entities have left behind on this node, whose replies would be refused.
 // It is the only notice that their callers get; see actor.ServiceHandle.NodeHandedOff.
-func (n *Node) failDeferredAsks() {
-	asks, _ := n.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
-	asks.(deferredAsks).FailDeferred()
-}
+func (n *Node) failDeferredAsks() { n.sys.ServiceHandle().FailDeferredAsks() }
 
 // awaitClients waits for the replies that this node relays to its clients. The time counts from the end of the
 // hand-off, so it does not add to that of the hooks.
@@ -38,12 +29,16 @@ func (n *Node) awaitClients(ctx context.Context, handedOver time.Time) {
 
 // awaitActors lets the actors of this node finish their queued work, in a share of the remaining time.
 func (n *Node) awaitActors(ctx context.Context, share leavetime.Share) {
-	n.noteUnfinished(ctx, queuedwork.Await(ctx, n.sys, share))
+	limited, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout, share)
+	defer cancel()
+	n.noteUnfinished(ctx, n.sys.ServiceHandle().AwaitQueues(limited))
 }
 
 // stopSpawnedActors runs the Stopped methods of spawned actors, and lets the other actors handle what those send.
 func (n *Node) stopSpawnedActors(ctx context.Context) {
-	found, err := queuedwork.StopStoppers(ctx, n.sys, leavetime.Half)
+	limited, cancel := n.budget.WithTimeout(ctx, n.cfg.LeaveTimeout, leavetime.Half)
+	found, err := n.sys.ServiceHandle().StopStoppers(limited)
+	cancel()
 	if n.noteUnfinished(ctx, err); found && n.unfinishedErr == nil {
 		n.awaitActors(ctx, leavetime.Half)
 	}

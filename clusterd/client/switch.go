@@ -118,15 +118,9 @@ func (c *Client) chooseGateway(ctx context.Context, others []string) (address st
 	return others[rand.IntN(len(others))], false
 }
 
-// askTracker is package actor's process of pending asks.
-type askTracker interface {
-	TrackAsks(match func(target *pa.PID) bool) (ended func() bool)
-}
-
 // trackAsks returns a function that reports whether the asks relayed by a gateway so far have ended.
 func (c *Client) trackAsks(gateway string) (ended func() bool) {
-	asks, _ := c.sys.Proto().ProcessRegistry.Get(&pa.PID{Address: "$ask"})
-	return asks.(askTracker).TrackAsks(func(target *pa.PID) bool {
+	return c.sys.ServiceHandle().TrackAsks(func(target *pa.PID) bool {
 		return target.Address == gateway && target.Id != pingID
 	})
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
-	"github.com/pando-go/pando/clusterd/internal/queuedwork"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 
@@ -37,7 +36,11 @@ func (s *service) postponeRelease(a placement.Release) bool {
 		result := make(chan error, 1)
 		l.result = result
 		go func() {
-			result <- queuedwork.Await(ctx, s.node.System(), leavetime.Half)
+			sys := s.node.System()
+			budget := leavetime.Of(sys)
+			ctx, cancel := budget.WithTimeout(ctx, budget.Timeout(), leavetime.Half)
+			defer cancel()
+			result <- sys.ServiceHandle().AwaitQueues(ctx)
 			s.node.Poke(serviceName)
 		}()
 	}

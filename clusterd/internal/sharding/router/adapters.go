@@ -16,9 +16,6 @@ type startedAdapter struct {
 	accepts reflect.Type
 }
 
-// Package actor finds this method by type assertion.
-var _ interface{ AddAdapter(*pa.PID, reflect.Type) } = (*entity)(nil)
-
 // AddAdapter is called for each new adapter to the entity's actor, on any goroutine.
 func (e *entity) AddAdapter(pid *pa.PID, accepts reflect.Type) {
 	q := e.queue

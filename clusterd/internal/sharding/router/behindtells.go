@@ -17,9 +17,6 @@ type heldMessage struct {
 	node string // its address, or "" for this node
 }
 
-// Package actor finds this method by type assertion.
-var _ interface{ PostBehindTells(any, string) } = (*entity)(nil)
-
 // PostBehindTells puts msg into the mailbox once that has the tells that a node has sent to the entity so far. Any
 // goroutine may call it.
 func (e *entity) PostBehindTells(msg any, node string) {

@@ -15,13 +15,6 @@ type childrenInLeave struct {
 	err   atomic.Pointer[error]     // the first loss since dueAt was set
 }
 
-// Package actor finds these methods by type assertion.
-var _ interface {
-	ReportUnfinishedChildren()
-	StopIsOverdue() bool
-	StopIsPlanned() bool
-} = (*entity)(nil)
-
 // StopChildrenAt sets when a leaving node stops waiting for the children of its entities.
 func (t *Tokens) StopChildrenAt(at time.Time) { t.children.dueAt.Store(&at) }
 

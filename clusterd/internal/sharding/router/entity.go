@@ -1,6 +1,7 @@
 package router
 
 import (
+	"reflect"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -76,13 +77,18 @@ type cell interface {
 
 // Package actor finds these methods by type assertion.
 var _ interface {
+	AddAdapter(*pa.PID, reflect.Type)
 	Close(func(any))
 	CountWork(int32)
 	Discard(func(any) bool)
 	EntityName() (kind, id string)
 	LogAttrs() []any
 	MayBeReplaced() bool
+	PostBehindTells(any, string)
 	Postpone(any) bool
+	ReportUnfinishedChildren()
+	StopIsOverdue() bool
+	StopIsPlanned() bool
 } = (*entity)(nil)
 
 // RegisterHandlers puts the entity between the mailbox and the actor.

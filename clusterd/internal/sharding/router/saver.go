@@ -9,7 +9,6 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
@@ -258,10 +257,8 @@ var (
 // by the behavior.
 func SaveNow(ctx context.Context, sys *actor.System, pid *pa.PID, delete bool) error {
 	var s *saver
-	if p, ok := inbox.ProcessOf(sys.Proto(), pid).(mailboxOwner); ok {
-		if e, ok := p.CustomMailbox().(*entity); ok {
-			s = e.queue.saver
-		}
+	if e, ok := sys.ServiceHandle().CustomMailbox(pid).(*entity); ok {
+		s = e.queue.saver
 	}
 	switch {
 	case s == nil || s.ended || s.state == nil && s.ledger.Token != 0:

@@ -6,7 +6,6 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
@@ -53,33 +52,22 @@ func SubscriberOf(sys *actor.System, pid *pa.PID) (_ Subscriber, _ Conversion, o
 	if pid.Address != sys.Address() {
 		return Subscriber{}, nil, false
 	}
-	switch p := inbox.ProcessOf(sys.Proto(), pid).(type) {
-	case mailboxOwner:
-		e, ok := p.CustomMailbox().(*entity)
+	target, convert := sys.ServiceHandle().AdapterOf(pid)
+	if convert == nil {
+		e, ok := sys.ServiceHandle().CustomMailbox(pid).(*entity)
 		return Subscriber{e}, nil, ok
-	case adapter:
-		s, next, ok := SubscriberOf(sys, p.AdapterTarget())
-		if next == nil {
-			return s, p.Convert, ok
-		}
-		return s, func(m any) (any, error) {
-			m, err := p.Convert(m)
-			if err != nil {
-				return nil, err
-			}
-			return next(m)
-		}, ok
 	}
-	return Subscriber{}, nil, false
-}
-
-// mailboxOwner is the process of an actor.
-type mailboxOwner interface{ CustomMailbox() pa.Mailbox }
-
-// adapter is the process of a ref from actor.Adapt.
-type adapter interface {
-	AdapterTarget() *pa.PID
-	Convert(any) (any, error)
+	s, next, ok := SubscriberOf(sys, target)
+	if next == nil {
+		return s, convert, ok
+	}
+	return s, func(m any) (any, error) {
+		m, err := convert(m)
+		if err != nil {
+			return nil, err
+		}
+		return next(m)
+	}, ok
 }
 
 // Name returns KIND/ID, which is the id of the entity's refs.
