@@ -15,6 +15,7 @@
 //	behaviorExecutor  runs the behaviors of package durable (behavior_*.go, context*.go)
 //	standIn           drives the parts below while a behavior is slow
 //	turnExecutor      loads and runs typed entities (turn*.go, store*.go), with their feed (feed*.go)
+//	index.Indexer     adds the existing entities to indexes
 //	taskRun, notes    post their results to the executor's workQueue
 //	cache.Cache       decides which entities stay in memory
 //	courier           transmits the packets of the outbox, through the shard's relay

@@ -1,8 +1,9 @@
 package entities
 
 import (
-	"context"
 	"sync/atomic"
+
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 // feedHost is what the feeds of all shards of a node share.
@@ -14,7 +15,7 @@ type feedHost struct {
 
 // projectionHost is what the workers of one projection share.
 type projectionHost struct {
-	slots  slotPool    // bounds the shards that have a batch in memory
+	slots  wait.Slots  // bounds the shards that have a batch in memory
 	writer *sinkWriter // nil without a sink
 }
 
@@ -24,55 +25,18 @@ const projectionConcurrency, sinkConcurrency = 32, 64
 // newProjectionHosts divides the connections of sinks. Blocked projections leave half of a pool to the
 // backend and the application, and one does not starve the others.
 func newProjectionHosts(rt *Runtime) map[string]projectionHost {
-	all, byPool := map[string]projectionHost{}, map[any]slotPool{}
+	all, byPool := map[string]projectionHost{}, map[any]wait.Slots{}
 	for name, p := range rt.host.Projections { // order: into maps
 		if p.Sink == nil {
-			all[name] = projectionHost{slots: make(slotPool, projectionConcurrency)}
+			all[name] = projectionHost{slots: make(wait.Slots, projectionConcurrency)}
 			continue
 		}
 		pool, connections := p.Sink.Pool()
 		if byPool[pool] == nil {
-			byPool[pool] = make(slotPool, max(connections/2, 1))
+			byPool[pool] = make(wait.Slots, max(connections/2, 1))
 		}
 		own := max(connections/4, 1)
-		all[name] = projectionHost{make(slotPool, max(sinkConcurrency, own)), newSinkWriter(rt, name, p.Sink, own, byPool[pool])}
+		all[name] = projectionHost{make(wait.Slots, max(sinkConcurrency, own)), newSinkWriter(rt, name, p.Sink, own, byPool[pool])}
 	}
 	return all
-}
-
-// slotPool holds one value for each slot that is in use.
-type slotPool chan struct{}
-
-// do calls f with a slot, unless ctx ends first.
-func (s slotPool) do(ctx context.Context, f func() error) error {
-	slot := heldSlot{of: s}
-	if err := slot.acquire(ctx); err != nil {
-		return err
-	}
-	defer slot.release()
-	return f()
-}
-
-// heldSlot is one goroutine's slot of a slotPool.
-type heldSlot struct {
-	of   slotPool
-	held bool
-}
-
-func (s *heldSlot) acquire(ctx context.Context) error {
-	select {
-	case s.of <- struct{}{}:
-		s.held = true
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-// release does nothing unless the slot is held.
-func (s *heldSlot) release() {
-	if s.held {
-		<-s.of
-		s.held = false
-	}
 }

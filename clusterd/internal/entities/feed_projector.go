@@ -194,11 +194,11 @@ func (w *projector) step() error {
 	case w.projection == nil:
 		return errUnhostedProjection
 	}
-	slot := heldSlot{of: w.shared.slots}
-	if err := slot.acquire(w.ctx); err != nil {
+	slot := wait.Slot{Of: w.shared.slots}
+	if err := slot.Acquire(w.ctx); err != nil {
 		return err
 	}
-	defer slot.release()
+	defer slot.Release()
 	if !w.rt.backend.MayServe(w.shard) {
 		return errNotNow
 	}
@@ -210,7 +210,7 @@ func (w *projector) step() error {
 		return err
 	}
 	if len(b.items) > 0 && !w.rt.host.types.MayWrite() {
-		slot.release()
+		slot.Release()
 		w.rt.host.types.AwaitWritable(w.ctx)
 		return nil // the next step reads the batch again
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 // inherited reports whether an earlier primary may have crashed while it handled an item.
@@ -19,7 +20,7 @@ func (w *projector) inherited(item feedItem) bool {
 //
 // The offset is durable before an inherited batch runs, so a record that crashes the process is within one
 // page of it. After repeated crashes admit therefore shortens only that many batches to single records.
-func (w *projector) admit(b *feedBatch, slot *heldSlot) (contain.Batch, error) {
+func (w *projector) admit(b *feedBatch, slot *wait.Slot) (contain.Batch, error) {
 	recovery := w.f.recovery
 	if len(b.items) == 0 || !w.inherited(b.items[0]) || !recovery.Enabled() {
 		return contain.Batch{}, nil
@@ -35,12 +36,12 @@ func (w *projector) admit(b *feedBatch, slot *heldSlot) (contain.Batch, error) {
 	}
 	b.limit(1)
 	b.items = []feedItem{first} // without a slot, the worker must not keep the page in memory
-	slot.release()
+	slot.Release()
 	admitted, err := recovery.AdmitBatch(w.ctx, w.workID("record", first.name()))
 	if errors.Is(err, contain.ErrFatal) {
 		return contain.Batch{}, first.failed(err)
 	} else if err == nil {
-		err = slot.acquire(w.ctx)
+		err = slot.Acquire(w.ctx)
 	}
 	return admitted, err
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 const (
@@ -28,7 +29,7 @@ type sinkWriter struct {
 	name string
 	sink typed.Sink
 	// A transaction takes a slot of the projection, and then one that all projections of the pool share.
-	own, pool slotPool
+	own, pool wait.Slots
 	offsets   batcher.Batcher[int, *durablepb.Offset]
 	commits   batcher.Batcher[sinkPart, time.Duration] // it returns the time per record
 
@@ -56,8 +57,8 @@ type sinkError struct{ error }
 
 func (e sinkError) Unwrap() error { return e.error }
 
-func newSinkWriter(rt *Runtime, name string, sink typed.Sink, connections int, pool slotPool) *sinkWriter {
-	s := &sinkWriter{rt: rt, name: name, sink: sink, own: make(slotPool, connections), pool: pool}
+func newSinkWriter(rt *Runtime, name string, sink typed.Sink, connections int, pool wait.Slots) *sinkWriter {
+	s := &sinkWriter{rt: rt, name: name, sink: sink, own: make(wait.Slots, connections), pool: pool}
 	s.offsets.Workers, s.offsets.Fit, s.offsets.Serve = 1, func(all []offsetRequest) int { return len(all) }, s.readOffsets
 	s.commits.Workers, s.commits.Fit = connections, s.fit
 	s.commits.Serve = func(ctx context.Context, parts []commitRequest) { s.commit(ctx, parts, parts[0].In.probe) }
@@ -66,7 +67,7 @@ func newSinkWriter(rt *Runtime, name string, sink typed.Sink, connections int, p
 
 // withConnection calls f once the projection may use another connection.
 func (s *sinkWriter) withConnection(ctx context.Context, f func() error) error {
-	return s.own.do(ctx, func() error { return s.pool.do(ctx, f) })
+	return s.own.Do(ctx, func() error { return s.pool.Do(ctx, f) })
 }
 
 func (s *sinkWriter) readOffsets(ctx context.Context, requests []offsetRequest) {

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -102,3 +103,11 @@ func (n *notes) committed() {
 }
 
 func (n *notes) inTurn(do func(*typed.Turn)) { n.posted.push(postedTurn{n.key, internalTurn{do: do}}) }
+
+// newIndexer returns the indexer of a run, which keeps its progress in the notes.
+func newIndexer(r *run, n *notes, posted *workQueue) *index.Indexer {
+	return r.rt.indexes.NewIndexer(r.ctx, index.Shard{
+		Number: r.shard.index, State: r.state, Delays: r.delays, UpdateNotes: n.update, Writable: n.writable,
+		ConfirmSends: func() { posted.post(r.log.ConfirmDeferred) },
+	})
+}

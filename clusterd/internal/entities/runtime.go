@@ -19,6 +19,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caps"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
+	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
@@ -82,7 +83,7 @@ type Runtime struct {
 	caller     *caller.Caller
 	host       typedHost
 	feeds      feedHost
-	indexes    *indexHost
+	indexes    *index.Host
 	typedKinds map[string]*Kind // the options of typed kinds that shared code reads
 	ctx        context.Context  // cancelled by Stop
 	cancel     context.CancelFunc
@@ -121,7 +122,9 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.itemCaches.Limit = max(rt.caches.Limit/8, minItemCacheBytes)
 	rt.host.types = rt.newTypeChecker()
 	rt.initFeeds()
-	rt.indexes = newIndexHost(rt)
+	rt.indexes = index.NewHost(index.Config{
+		System: rt.sys, Log: rt.log, Kinds: rt.host.Kinds, Shards: cfg.Shards, Types: rt.host.types, Upgrading: backend.Upgrading,
+	})
 	for name, k := range rt.host.Kinds { // order: into a map
 		rt.typedKinds[name] = &Kind{Name: name, KeyTTL: cmp.Or(k.KeyTTL, cfg.KeyTTL)}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
@@ -54,7 +55,7 @@ type turnExecutor struct {
 
 	runner   *turnRunner
 	recovery *contain.Recovery
-	indexer  *indexer
+	indexer  *index.Indexer
 	clock    clockRepair
 }
 
@@ -113,7 +114,7 @@ func newTurnExecutor(r *run) *turnExecutor {
 		notes.load(func(stored *durablepb.Notes) {
 			x.recovery.TakeOver(stored.Recovery)
 			x.clock.takeOver(stored.Clock)
-			x.indexer.takeOver()
+			x.indexer.TakeOver()
 		})
 	}
 	for _, k := range x.rt.host.Kinds { // order: entities are independent

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
@@ -29,7 +30,7 @@ type turnRunner struct {
 	rt       *Runtime
 	posted   *workQueue
 	recovery *contain.Recovery
-	indexer  *indexer
+	indexer  *index.Indexer
 	run      *run
 	// next starts an entity's next turn, and preempt may interrupt a slow one.
 	next    func(*activation)
@@ -158,8 +159,8 @@ func (tr *turnRunner) start(r *runningTurn, t *typed.Turn) {
 func (tr *turnRunner) handle(r *runningTurn, t *typed.Turn) {
 	returned := func(outcome *durablepb.Outcome) { tr.returned(r, outcome) }
 	var err error
-	if !r.readsOnly() {
-		err = tr.indexer.awaitStart(r.ctx)
+	if !r.readsOnly() && tr.rt.host.hosted {
+		err = tr.indexer.AwaitStart(r.ctx)
 	}
 	if err == nil {
 		err = r.call.Begin(r.ctx, contain.Work{Inherited: r.inherited, Recovery: tr.recovery, Turn: true})

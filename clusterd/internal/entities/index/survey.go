@@ -1,4 +1,4 @@
-package entities
+package index
 
 import (
 	"bytes"
@@ -9,17 +9,18 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
-// indexCondition is something that a shard's primary can confirm about an index. It is the name of a query
+// condition is something that a shard's primary can confirm about an index. It is the name of a query
 // of typed.ShardKind, whose request names the index, and whose result is its confirmation, or empty.
-type indexCondition string
+type condition string
 
 const (
-	indexDeclared   indexCondition = "index-declared"
-	indexUndeclared indexCondition = "index-undeclared"
-	indexBuilt      indexCondition = "index-built"
-	indexAgreed     indexCondition = "index-agreed" // the primary has the same declaration as the node that asks
+	indexDeclared   condition = "index-declared"
+	indexUndeclared condition = "index-undeclared"
+	indexBuilt      condition = "index-built"
+	indexAgreed     condition = "index-agreed" // the primary has the same declaration as the node that asks
 )
 
 // surveyTTL is how long a complete survey is used. A deployment may change the answers at any time.
@@ -27,18 +28,18 @@ const surveyTTL = time.Second
 
 type surveyID struct {
 	index     string
-	condition indexCondition
+	condition condition
 }
 
 // survey asks each shard in turn until it confirms a condition. The shards of a node share one, or the
 // number of queries would be the square of theirs.
 type survey struct {
-	asking    slotPool
+	asking    wait.Slots
 	confirmed atomic.Int32 // the number of shards
 	latest    time.Time    // of those confirmations; asking guards it
 }
 
-func (h *indexHost) answerSurveys() {
+func (h *Host) answerSurveys() {
 	declared := func(_ *typed.Turn, index string) bool { return h.declares(index) }
 	h.answer(indexDeclared, declared)
 	h.answer(indexAgreed, declared)
@@ -46,8 +47,8 @@ func (h *indexHost) answerSurveys() {
 	h.answer(indexBuilt, func(t *typed.Turn, index string) bool { return t.Indexer.Built(index) })
 }
 
-func (h *indexHost) answer(c indexCondition, holds func(t *typed.Turn, index string) bool) {
-	h.rt.host.Kinds[typed.ShardKind].Add(&typed.Method{Name: string(c), Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
+func (h *Host) answer(c condition, holds func(t *typed.Turn, index string) bool) {
+	h.cfg.Kinds[typed.ShardKind].Add(&typed.Method{Name: string(c), Role: typed.Query, Run: func(t *typed.Turn) *durablepb.Outcome {
 		if index := string(t.In.Request); holds(t, index) {
 			return typed.OK(h.confirmation(index, c))
 		}
@@ -55,29 +56,29 @@ func (h *indexHost) answer(c indexCondition, holds func(t *typed.Turn, index str
 	}})
 }
 
-func (h *indexHost) confirmation(index string, c indexCondition) []byte {
+func (h *Host) confirmation(index string, c condition) []byte {
 	if c == indexAgreed {
 		return h.declared[index].declaration
 	}
 	return []byte{1}
 }
 
-func (h *indexHost) survey(index string, c indexCondition) *survey {
+func (h *Host) survey(index string, c condition) *survey {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	id := surveyID{index, c}
 	if h.surveys[id] == nil {
-		h.surveys[id] = &survey{asking: make(slotPool, 1)}
+		h.surveys[id] = &survey{asking: make(wait.Slots, 1)}
 	}
 	return h.surveys[id]
 }
 
 // awaitAllShards waits until every shard has confirmed a condition, or ctx ends.
-func (h *indexHost) awaitAllShards(ctx context.Context, index string, c indexCondition) {
-	s, shards := h.survey(index, c), h.rt.cfg.Shards
+func (h *Host) awaitAllShards(ctx context.Context, index string, c condition) {
+	s, shards := h.survey(index, c), h.cfg.Shards
 	askRemaining := func() bool {
 		for shard := int(s.confirmed.Load()); shard < shards; shard = int(s.confirmed.Add(1)) {
-			outcome := h.rt.caller.Call(ctx, caller.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true})
+			outcome := h.caller.Call(ctx, caller.Request{Kind: typed.ShardKind, ID: typed.ShardEntity(shard, shards), Method: string(c), Data: []byte(index), Query: true})
 			if !bytes.Equal(outcome.Result, h.confirmation(index, c)) {
 				return false
 			}
@@ -85,7 +86,7 @@ func (h *indexHost) awaitAllShards(ctx context.Context, index string, c indexCon
 		}
 		return true
 	}
-	_ = s.asking.do(ctx, func() error {
+	_ = s.asking.Do(ctx, func() error {
 		if time.Since(s.latest) > surveyTTL && ctx.Err() == nil {
 			s.confirmed.Store(0)
 		}

@@ -1,4 +1,4 @@
-package entities
+package index
 
 import (
 	"bytes"
@@ -18,8 +18,8 @@ const (
 	witnessIndex = shardstate.TypedPrefix + "pando.witness"
 )
 
-// indexNotes holds the progress of a shard's indexes, by the kind of their groups.
-type indexNotes = map[string]*durablepb.IndexProgress
+// notesByIndex holds the progress of a shard's indexes, by the kind of their groups.
+type notesByIndex = map[string]*durablepb.IndexProgress
 
 // declaredIndex is an index of the program.
 type declaredIndex struct {
@@ -29,7 +29,7 @@ type declaredIndex struct {
 
 // adoptIndexes updates the notes for the program of a new primary. It reports whether they must be committed
 // before an entity changes.
-func adoptIndexes(notes indexNotes, declared map[string]declaredIndex) (urgent bool) {
+func adoptIndexes(notes notesByIndex, declared map[string]declaredIndex) (urgent bool) {
 	trusted := notes[witnessIndex].GetPhase() == durablepb.IndexProgress_READY
 	delete(notes, witnessIndex)
 	for index, p := range notes { // order: indexes are independent

@@ -1,4 +1,4 @@
-package entities
+package index
 
 import (
 	"context"
@@ -18,8 +18,8 @@ import (
 // is probably not in the entities.
 const backfillCalls = 32
 
-// indexVisit updates the entries of some entities in one index.
-type indexVisit struct {
+// visit updates the entries of some entities in one index.
+type visit struct {
 	index, kind string
 	ids         []string
 	outcomes    []*durablepb.Outcome // the latest of each entity
@@ -27,8 +27,8 @@ type indexVisit struct {
 
 var notVisited = typed.Refused("too many other entities were refused")
 
-func newIndexVisit(index, kind string, ids []string) *indexVisit {
-	return &indexVisit{index, kind, ids, slices.Repeat([]*durablepb.Outcome{notVisited}, len(ids))}
+func newVisit(index, kind string, ids []string) *visit {
+	return &visit{index, kind, ids, slices.Repeat([]*durablepb.Outcome{notVisited}, len(ids))}
 }
 
 func isUnsuccessful(o *durablepb.Outcome) bool { return o.Status != durablepb.Outcome_OK }
@@ -39,7 +39,7 @@ func isRefused(o *durablepb.Outcome) bool {
 }
 
 // attempt calls the entities that have neither succeeded nor failed. It ends early if many are refused.
-func (v *indexVisit) attempt(ctx context.Context, via *caller.Caller, timeout time.Duration) {
+func (v *visit) attempt(ctx context.Context, via *caller.Caller, timeout time.Duration) {
 	var calls errgroup.Group
 	var refused atomic.Int32
 	calls.SetLimit(backfillCalls)
@@ -61,7 +61,7 @@ func (v *indexVisit) attempt(ctx context.Context, via *caller.Caller, timeout ti
 }
 
 // refusalsAreIsolated reports whether the refusals seem to concern single entities, rather than their shard.
-func (v *indexVisit) refusalsAreIsolated() bool {
+func (v *visit) refusalsAreIsolated() bool {
 	refused := 0
 	for _, o := range v.outcomes {
 		if o.Code == typed.DiskFullCode || o.Code == typed.MemoryFullCode {
@@ -75,7 +75,7 @@ func (v *indexVisit) refusalsAreIsolated() bool {
 }
 
 // firstError describes the first outcome that matches, or returns nil.
-func (v *indexVisit) firstError(matches func(*durablepb.Outcome) bool) error {
+func (v *visit) firstError(matches func(*durablepb.Outcome) bool) error {
 	if i := slices.IndexFunc(v.outcomes, matches); i >= 0 {
 		return fmt.Errorf("entity %.80q: %s", v.ids[i], v.outcomes[i].Text)
 	}
@@ -83,7 +83,7 @@ func (v *indexVisit) firstError(matches func(*durablepb.Outcome) bool) error {
 }
 
 // skipped returns the entities whose entries were not updated.
-func (v *indexVisit) skipped() (ids []string) {
+func (v *visit) skipped() (ids []string) {
 	for i, o := range v.outcomes {
 		if isUnsuccessful(o) {
 			ids = append(ids, v.ids[i])
@@ -93,7 +93,7 @@ func (v *indexVisit) skipped() (ids []string) {
 }
 
 // groups returns the groups of the updated entries.
-func (v *indexVisit) groups() (all []string) {
+func (v *visit) groups() (all []string) {
 	for _, o := range v.outcomes {
 		all = append(all, string(o.Result))
 	}
