@@ -3,8 +3,10 @@ package entities
 import (
 	"cmp"
 	"fmt"
+	"sync"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
@@ -49,7 +51,7 @@ func (in *invoker) receive(c *Context, m *call, exited func(error)) (ch *durable
 		return in.receiveOnGoroutine(c, m)
 	}
 	in.call(&c.code, func() { ch, err = c.receive(m.msg) }, func(reason any) { // a goroutine would cost too much
-		if err = c.panicked(reason); reason == errGoexit {
+		if err = c.panicked(reason); reason == contain.ErrGoexit {
 			exited(err)
 			in.run.shard.wake()
 		}
@@ -65,7 +67,7 @@ func (in *invoker) receiveOnGoroutine(c *Context, m *call) (ch *durablepb.Change
 // call is like guard, and lets the watchdog evacuate the shard if f blocks.
 func (in *invoker) call(code *userCode, f func(), failed func(reason any)) {
 	w := &in.run.shard.watchdog
-	guard(func() {
+	contain.Guard(func() {
 		defer w.leave(w.enter(code))
 		w.loan.offer(in)
 		defer w.loan.reclaim()
@@ -83,7 +85,7 @@ func (in *invoker) callOnGoroutine(code *userCode, f func(), failed func(reason 
 	defer w.leave(w.enter(code))
 	go func() {
 		defer close(done)
-		guard(func() { meter.Run(code, f) }, failed)
+		contain.Guard(func() { meter.Run(code, f) }, failed)
 	}()
 	if !in.standIn.serveUntil(done) {
 		w.loan.offer(in)
@@ -104,4 +106,11 @@ func (in *invoker) evacuate() {
 	r.returnHeld()
 	in.backlog.drain(r.returnCall)
 	r.shard.returnQueued()
+}
+
+// onGoroutine calls f on a new goroutine and waits for it, so that runtime.Goexit does not end the caller.
+func onGoroutine(f func()) {
+	var call sync.WaitGroup
+	call.Go(f)
+	call.Wait()
 }

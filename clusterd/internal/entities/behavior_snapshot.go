@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 )
 
@@ -158,7 +159,7 @@ func (p *parts) next(ch *durablepb.Change) {
 func (c *Context) trySnapshot(b Sourced, limit int) (state []byte, size int, ok bool) {
 	var err error
 	onGoroutine(func() {
-		guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.panicked(reason) })
+		contain.Guard(func() { state, size, err = snapshotOf(b, limit) }, func(reason any) { err = c.panicked(reason) })
 	})
 	if err != nil {
 		c.run.rt.log.Warn("cannot take a snapshot; the entity keeps its events", "kind", c.Kind(), "id", c.ID(), "error", err,

@@ -14,7 +14,8 @@
 //	shardActor        reads signals, calls the parts and sets one timer
 //	behaviorExecutor  runs the behaviors of package durable (behavior_*.go, context*.go)
 //	standIn           drives the parts below while a behavior is slow
-//	turnExecutor      loads and runs typed entities (turn*.go, store*.go), with their feed (feed*.go)
+//	turnExecutor      loads and runs typed entities (turn*.go, store*.go)
+//	projection.Feed   numbers their events, and runs the projections
 //	index.Indexer     adds the existing entities to indexes
 //	taskRun, notes    post their results to the executor's workQueue
 //	cache.Cache       decides which entities stay in memory

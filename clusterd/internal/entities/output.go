@@ -7,6 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 	"go.opentelemetry.io/otel/trace"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 
@@ -40,7 +41,7 @@ func runCallback(s *shard, e *entity, f func()) {
 	code := &userCode{e}
 	defer s.watchdog.leave(s.watchdog.enter(code))
 	onGoroutine(func() {
-		guard(func() { meter.Run(code, f) }, func(reason any) {
+		contain.Guard(func() { meter.Run(code, f) }, func(reason any) {
 			s.rt.log.Error("callback of a durable entity panicked", "kind", e.key.Kind, "id", e.key.ID, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 		})
 	})

@@ -51,7 +51,7 @@ func (rt *Runtime) overdueFindings() []health.Finding {
 	}
 	var parts []string
 	for _, class := range slices.Sorted(maps.Keys(counts)) {
-		parts = append(parts, countOf(counts[class], string(class)))
+		parts = append(parts, health.CountOf(counts[class], string(class)))
 	}
 	return []health.Finding{{
 		Condition: health.WorkOverdue,
@@ -59,13 +59,6 @@ func (rt *Runtime) overdueFindings() []health.Finding {
 		Remedy: "run pandoctl stuck with the token to see the entities and reasons; the work continues once the cause is fixed, " +
 			"and pandoctl cancel KIND ID NAME stops a timer or task of a typed entity",
 	}}
-}
-
-func countOf(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }
 
 func (rt *Runtime) visitDelays(now time.Time, selected delayFilter, f func(*delays.Delay)) {

@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/outbox"
+	"github.com/pando-go/pando/clusterd/internal/entities/projection"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -69,24 +70,24 @@ type Config struct {
 
 // Runtime runs the durable entities of one node.
 type Runtime struct {
-	cfg        Config
-	sys        *actor.System
-	log        *slog.Logger
-	kinds      map[string]*Kind
-	backend    Backend
-	caps       caps.Caps
-	caches     cache.Budget
-	itemCaches items.Budget
-	loads      atomic.Uint64 // of entities into the caches
-	timerPages chan struct{} // holds a token for each page of due timers that is being loaded
-	groups     *router.Groups
-	caller     *caller.Caller
-	host       typedHost
-	feeds      feedHost
-	indexes    *index.Host
-	typedKinds map[string]*Kind // the options of typed kinds that shared code reads
-	ctx        context.Context  // cancelled by Stop
-	cancel     context.CancelFunc
+	cfg         Config
+	sys         *actor.System
+	log         *slog.Logger
+	kinds       map[string]*Kind
+	backend     Backend
+	caps        caps.Caps
+	caches      cache.Budget
+	itemCaches  items.Budget
+	loads       atomic.Uint64 // of entities into the caches
+	timerPages  chan struct{} // holds a token for each page of due timers that is being loaded
+	groups      *router.Groups
+	caller      *caller.Caller
+	host        typedHost
+	projections *projection.Host
+	indexes     *index.Host
+	typedKinds  map[string]*Kind // the options of typed kinds that shared code reads
+	ctx         context.Context  // cancelled by Stop
+	cancel      context.CancelFunc
 
 	shards           []atomic.Pointer[shard] // nil until this node first serves the shard
 	budget           *commitlog.Budget
@@ -121,7 +122,7 @@ func New(cfg Config, backend Backend) (*Runtime, error) {
 	rt.caches.Limit = cmp.Or(rt.host.CacheBytes, cfg.CacheBytes, defaultCacheBytes)
 	rt.itemCaches.Limit = max(rt.caches.Limit/8, minItemCacheBytes)
 	rt.host.types = rt.newTypeChecker()
-	rt.initFeeds()
+	rt.initProjections()
 	rt.indexes = index.NewHost(index.Config{
 		System: rt.sys, Log: rt.log, Kinds: rt.host.Kinds, Shards: cfg.Shards, Types: rt.host.types, Upgrading: backend.Upgrading,
 	})

@@ -103,12 +103,12 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 			x.run.timers.Number(timer)
 		}
 	}
-	entries, size, err := x.feed.prepare(a, t, ch)
+	entries, size, err := x.feed.Prepare(t, a.cached, ch)
 	if err != nil {
 		return err
 	}
 	if t.MarksDeletion {
-		t.NumberDeletion(x.feed.lastAfter(entries))
+		t.NumberDeletion(x.feed.LastAfter(entries))
 	}
 	w := commitlog.Write{Level: Quorum, Change: ch, Receipt: r, Unparked: t.PurgedParked, PurgedReplies: t.PurgedReplies, FeedBytes: size}
 	if t.Unparked != nil {
@@ -120,7 +120,7 @@ func (x *turnExecutor) propose(a *activation, t *typed.Turn, ch *durablepb.Chang
 	if len(ch.Maps) > 0 {
 		a.items.Add(t.Maps(), ch.Maps, a.pos.Seq(), x.run.log.Applied())
 	}
-	x.feed.add(a, t, entries, size)
+	x.feed.Add(t, a.cached, entries, size)
 	x.keys.Proposed(a.key, r, x.run.log.Seq())
 	x.purgeProposed(a, t)
 	if t.PlansTick && r == nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/index"
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
+	"github.com/pando-go/pando/clusterd/internal/entities/projection"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/timerqueue"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/verdict"
@@ -46,7 +47,7 @@ type turnExecutor struct {
 	keys  cache.Keys
 	pager timerPager
 	// feed numbers the events and runs the projections.
-	feed *feedRun
+	feed *projection.Feed
 	// held holds the reads that wait for a change, and history reads pages of events for queries.
 	held    *heldReads
 	history historyPages
@@ -124,14 +125,14 @@ func newTurnExecutor(r *run) *turnExecutor {
 			}
 		}
 	}
-	x.cache, x.feed = cache.New(&x.rt.caches), newFeedRun(r, x.posted)
+	x.cache, x.feed = cache.New(&x.rt.caches), newFeed(r, x.recovery, x.posted)
 	return x
 }
 
 // work handles incoming messages and posted work in turns, for one time slice.
 func (x *turnExecutor) work() {
 	defer x.retire()
-	x.feed.advance(x.run.log.Applied())
+	x.feed.Advance(x.run.log.Applied())
 	x.runner.releaseSyncs()
 	for slice := (timeSlice{}); !x.run.ended(); {
 		resumed, m := x.resumeStarved(), x.queue.pop()

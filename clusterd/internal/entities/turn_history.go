@@ -1,6 +1,7 @@
 package entities
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,6 +9,7 @@ import (
 	"golang.org/x/sync/singleflight"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/projection"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
@@ -18,8 +20,8 @@ type historyPages struct{ reads singleflight.Group }
 
 // handler returns the handler for a query that starts now. Only the shard actor calls it. The query gets no
 // events of later turns, which may have revoked the access that its guards have granted.
-func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outcome {
-	last, command := feed.pending.Last, feed.proposed
+func (h *historyPages) handler(feed *projection.Feed) func(*typed.Turn) *durablepb.Outcome {
+	last, command := feed.Proposed()
 	return func(t *typed.Turn) *durablepb.Outcome {
 		hidden := t.HiddenUpTo()
 		forward := func(after uint64) (shardstate.FeedPage, error) {
@@ -41,14 +43,33 @@ func (h *historyPages) handler(feed *feedRun) func(*typed.Turn) *durablepb.Outco
 }
 
 // read returns a page that reflects a command which has been proposed.
-func (h *historyPages) read(t *typed.Turn, feed *feedRun, command uint64, r *durablepb.HistoryRequest) (shardstate.FeedPage, error) {
+func (h *historyPages) read(t *typed.Turn, feed *projection.Feed, command uint64, r *durablepb.HistoryRequest) (shardstate.FeedPage, error) {
 	page, err, _ := h.reads.Do(fmt.Sprintln(command, r.After, r.NewestFirst, r.Kind, t.ID), func() (any, error) {
-		ctx, cancel := context.WithTimeout(t.Context, feedQueryTimeout)
+		ctx, cancel := context.WithTimeout(t.Context, projection.QueryTimeout)
 		defer cancel()
-		if err := feed.sync(ctx); err != nil {
+		if err := feed.Sync(ctx); err != nil {
 			return shardstate.FeedPage{}, err
 		}
-		return feed.state.FeedReader().History(ctx, t.ID, r)
+		return feed.Reader().History(ctx, t.ID, r)
 	})
 	return page.(shardstate.FeedPage), err
+}
+
+// history answers typed.HistoryQuery.
+func (rt *Runtime) history(feed *projection.Feed, t *typed.Turn, r *durablepb.HistoryRequest) *durablepb.Outcome {
+	if err := cmp.Or(typed.CheckText("kind", r.Kind), typed.CheckText("entity id", t.ID)); err != nil {
+		return typed.BadCall(err)
+	}
+	kind := rt.host.kind(r.Kind)
+	if kind.Unhosted && !r.NewestFirst { // its guards are unknown; only operators read the newest first
+		return unsupported(rt.backend, errNoMethod(kind, typed.HistoryQuery))
+	}
+	if failure := kind.CheckUnguardedHistory(r); failure != nil {
+		return failure
+	}
+	page, err := feed.Reader().History(t.Context, t.ID, r)
+	if err != nil {
+		return typed.Refused("read the history: %v", err)
+	}
+	return typed.OK(shardstate.Marshal(&durablepb.HistoryPage{Events: page.Entries, More: page.More}))
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"runtime/debug"
 	"sync/atomic"
 	"time"
@@ -49,6 +50,9 @@ const (
 	defaultTurnTimeout   = time.Minute
 	defaultAbandonAfter  = 10 * time.Second
 )
+
+// forever stands for a limit that is switched off.
+const forever = time.Duration(math.MaxInt64)
 
 func durationSetting(d, byDefault time.Duration) time.Duration {
 	if d < 0 {
@@ -125,7 +129,7 @@ func describeWork(class string, key shardstate.Key, method string) string {
 // observe calls f in a span, counts its outcome, and passes that to done. It also calls done if f
 // panics or ends the goroutine. f gets the header with which the trace continues, or nil.
 func (rt *Runtime) observe(ctx context.Context, c *userCall, f func(context.Context, map[string]string) *durablepb.Outcome, done func(*durablepb.Outcome)) {
-	growStack()
+	contain.GrowStack()
 	kind, began := typed.DeclaredName(c.key.Kind), time.Now()
 	var span trace.Span
 	var header map[string]string
@@ -148,7 +152,7 @@ func (rt *Runtime) observe(ctx context.Context, c *userCall, f func(context.Cont
 		done(outcome)
 	}()
 	run := func() *durablepb.Outcome { return f(ctx, header) }
-	guard(func() { outcome = rt.measurements.runTyped(c, began, run) }, func(reason any) {
+	contain.Guard(func() { outcome = rt.measurements.runTyped(c, began, run) }, func(reason any) {
 		rt.log.Error("entity handler panicked", "kind", kind, "id", c.key.ID, "method", c.method.Name, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 		outcome = typed.Errorf(durablepb.Outcome_FAILED, "panic: %v", reason)
 	})

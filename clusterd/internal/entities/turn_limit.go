@@ -7,6 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/health"
 )
 
 // This file reports limits that do not advance. Their waiting tasks are not in memory, so the limit's entity
@@ -20,7 +21,7 @@ func (x *turnExecutor) noteLimit(a *activation) {
 		x.run.delays.Forget(key)
 		return
 	}
-	w := delays.Wait{Position: s.Admitted, For: "permits for " + countOf(waiting, "task") + "; pandoctl entity pando.limit ID lists the holders"}
+	w := delays.Wait{Position: s.Admitted, For: "permits for " + health.CountOf(waiting, "task") + "; pandoctl entity pando.limit ID lists the holders"}
 	kind, rest, _ := strings.Cut(a.key.ID, "/")
 	method, _, _ := strings.Cut(rest, "/")
 	if task := x.rt.host.kind(shardstate.TypedPrefix + kind).LimitedTask(method); task != nil {

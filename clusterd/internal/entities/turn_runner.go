@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/items"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 const (
@@ -247,7 +248,7 @@ func (tr *turnRunner) end(r *runningTurn, outcome *durablepb.Outcome) {
 
 // timedOut gives the next attempt of a turn twice the time, and returns the outcome of this one.
 func (tr *turnRunner) timedOut(r *runningTurn) *durablepb.Outcome {
-	if source, extension := r.source, new(plus(r.timeout, r.timeout)); !r.readsOnly() {
+	if source, extension := r.source, new(wait.Sum(r.timeout, r.timeout)); !r.readsOnly() {
 		tr.extensions[source] = extension
 		tr.posted.after(extensionTTL, func() {
 			if tr.extensions[source] == extension {
@@ -270,7 +271,7 @@ func (tr *turnRunner) watchLater() {
 func (tr *turnRunner) watch() {
 	tr.watching = false
 	for r := range tr.running { // order: entities are independent
-		overdue := tr.elapsed(r) >= plus(r.timeout, tr.rt.host.abandonAfter)
+		overdue := tr.elapsed(r) >= wait.Sum(r.timeout, tr.rt.host.abandonAfter)
 		inTheWay := r.class == storedWork || r.readsOnly() || r.a.hasWaitingWork(tr.rt.caller.Now()) || !tr.rt.host.handlers.available(r.class)
 		if overdue && inTheWay && tr.abandon(r) {
 			tr.end(r, tr.timedOut(r))

@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 // The pause after a task's failed attempt doubles between these bounds.
@@ -169,7 +170,7 @@ func (t *taskRun) call(c *userCall) *durablepb.Outcome {
 			t.end(givenUp, func() {})
 		}
 	})
-	inTime := c.Await(done, plus(task.AttemptTimeout, rt.host.abandonAfter))
+	inTime := c.Await(done, wait.Sum(task.AttemptTimeout, rt.host.abandonAfter))
 	if !inTime {
 		t.hung.Add(1)
 		return typed.Errorf(durablepb.Outcome_FAILED, "the attempt has ignored its timeout of %v", task.AttemptTimeout)

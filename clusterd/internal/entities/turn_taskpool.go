@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 // taskPool bounds the concurrent attempts of one task type on a node. A waiting task has no goroutine.
@@ -105,4 +106,4 @@ func (p *taskPool) awaited() string {
 }
 
 // patienceWith returns how long a queue may stand still behind a healthy attempt of a task.
-func patienceWith(task *typed.Task) time.Duration { return plus(task.AttemptTimeout, time.Minute) }
+func patienceWith(task *typed.Task) time.Duration { return wait.Sum(task.AttemptTimeout, time.Minute) }

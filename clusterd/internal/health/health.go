@@ -6,6 +6,8 @@
 package health
 
 import (
+	"fmt"
+
 	"github.com/asynkron/protoactor-go/extensions"
 
 	"github.com/pando-go/pando/actor"
@@ -52,4 +54,12 @@ func (sources) ExtensionID() extensions.ExtensionID { return extensionID }
 func sourcesOf(sys *actor.System) sources {
 	s, _ := sys.Proto().Extensions.Get(extensionID).(sources)
 	return s
+}
+
+// CountOf returns a text such as "1 task" or "2 tasks", for a finding.
+func CountOf(n int, noun string) string {
+	if n != 1 {
+		noun += "s"
+	}
+	return fmt.Sprint(n, " ", noun)
 }

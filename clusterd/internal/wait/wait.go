@@ -3,6 +3,7 @@ package wait
 
 import (
 	"context"
+	"math"
 	"time"
 )
 
@@ -27,3 +28,6 @@ func For(ctx context.Context, d time.Duration) error {
 	}
 	return ctx.Err()
 }
+
+// Sum adds two durations that are not negative, without overflow.
+func Sum(a, b time.Duration) time.Duration { return a + min(b, math.MaxInt64-a) }

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"cmp"
@@ -15,6 +15,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/clusterd/internal/entities/cache"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
@@ -22,16 +23,46 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// feedRun is a shard's feed during one run. It numbers the entries, stores the cursors, and owns the
-// workers of the projections.
-type feedRun struct {
-	run    *run
-	rt     *Runtime
-	posted *workQueue
-	state  *shardstate.State
+const (
+	// By default the feeds of capped shards may take this much together, or minFeedBytes each.
+	totalFeedBytes = 512 << 20
+	minFeedBytes   = 2 << 20
+	// flushRetryDelay is the pause while the shard cannot store the cursors.
+	flushRetryDelay = 250 * time.Millisecond
+)
+
+// Shard is what a [Feed] needs of one run of a shard.
+type Shard struct {
+	Number int
+	State  *shardstate.State // the committed one
+	Capped bool              // the whole shard is in memory
+	Log    Log
+	// Recovery admits the records at which an earlier run may have crashed.
+	Recovery *contain.Recovery
+	// Writable reports whether the shard can commit now.
+	Writable func() bool
+	// GrowthError returns the reason why the state must not grow, or nil.
+	GrowthError func() error
+	// Post has the shard actor call a function, unless the run has ended. After does so after a delay.
+	Post  func(func())
+	After func(time.Duration, func())
+}
+
+// Log is the part of a commitlog.Log that a feed uses, on the shard actor.
+type Log interface {
+	Seq() uint64
+	Reserve(level commitlog.Level, size int)
+	Feed() *durablepb.FeedChange
+}
+
+// Feed is a shard's feed during one run. It numbers the entries, stores the cursors, and owns the
+// workers of the projections. Only the shard actor calls its exported methods, unless they say otherwise.
+type Feed struct {
+	host   *Host
+	ctx    context.Context // ends with the run
+	shard  Shard
 	damage error // see shardstate.State.FeedDamage
 
-	recovery  *contain.Recovery
 	inherited *durablepb.FeedState // as the previous run has left it
 	lastPurge atomic.Uint64        // no mark of a purge has a higher number; it may be uncommitted
 
@@ -53,29 +84,29 @@ type feedRun struct {
 	changed           chan struct{} // closed at the next change; nil while nobody waits
 }
 
-// newFeedRun subscribes the program's projections before the run's first turn.
-func newFeedRun(r *run, posted *workQueue) *feedRun {
-	f := &feedRun{run: r, rt: r.rt, posted: posted, state: r.state, pending: proto.CloneOf(r.state.Feed()), workers: map[string]*projector{}}
-	f.recovery, f.inherited = r.shard.recovery.Load(), r.state.Feed()
+// NewFeed returns the feed of a run, which ends with ctx. It subscribes the program's projections, so it must
+// be called before the run's first turn.
+func (h *Host) NewFeed(ctx context.Context, shard Shard) *Feed {
+	f := &Feed{host: h, ctx: ctx, shard: shard, pending: proto.CloneOf(shard.State.Feed()), inherited: shard.State.Feed(), workers: map[string]*projector{}}
 	f.lastPurge.Store(f.inherited.Last)
 	f.newest = map[shardstate.Source]uint64{}
-	f.trimmed, f.damage = f.pending.Trimmed, f.state.FeedDamage()
-	for _, name := range slices.Sorted(maps.Keys(f.rt.host.Projections)) {
-		f.subscribe(name, f.rt.host.Projections[name].Sources)
+	f.trimmed, f.damage = f.pending.Trimmed, f.shard.State.FeedDamage()
+	for _, name := range slices.Sorted(maps.Keys(f.host.cfg.App.Projections)) {
+		f.subscribe(name, f.host.cfg.App.Projections[name].Sources)
 	}
-	if declared := f.rt.feeds.declared; len(f.pending.Cursors) > 0 && !slices.Equal(f.pending.Declared, declared) {
+	if declared := f.host.declared; len(f.pending.Cursors) > 0 && !slices.Equal(f.pending.Declared, declared) {
 		f.pending.Declared, f.dirty = declared, true
 	}
-	current := &f.rt.feeds.runs[r.shard.index]
+	current := &h.feeds[shard.Number]
 	current.Store(f)
-	context.AfterFunc(r.ctx, func() { current.CompareAndSwap(f, nil) })
+	context.AfterFunc(ctx, func() { current.CompareAndSwap(f, nil) })
 	if len(f.pending.Cursors) > 0 {
-		posted.post(f.flush)
+		shard.Post(f.flush)
 	}
 	return f
 }
 
-func (f *feedRun) subscribe(name string, sources []string) {
+func (f *Feed) subscribe(name string, sources []string) {
 	c := shardstate.CursorOf(f.pending, name)
 	if c == nil {
 		c = &durablepb.Cursor{Name: name}
@@ -84,7 +115,7 @@ func (f *feedRun) subscribe(name string, sources []string) {
 	} else {
 		f.updateCoverage(c)
 	}
-	if f.rt.backend.Upgrading() { // the other version may have more sources
+	if f.host.cfg.Backend.Upgrading() { // the other version may have more sources
 		sources = slices.Compact(slices.Sorted(slices.Values(slices.Concat(sources, c.Sources))))
 	}
 	if !slices.Equal(c.Sources, sources) {
@@ -94,23 +125,22 @@ func (f *feedRun) subscribe(name string, sources []string) {
 }
 
 // updateCoverage records the inputs that a projection has gained. The cursor still has its former sources.
-func (f *feedRun) updateCoverage(c *durablepb.Cursor) {
-	previous := previousProgram{f.inherited.Declared, f.state.Total}
-	if next := previous.nextCoverage(c, f.rt.host.Projections[c.Name].Inputs, f.rt.caller.Now()); !proto.Equal(next, c.Coverage) {
+func (f *Feed) updateCoverage(c *durablepb.Cursor) {
+	previous := previousProgram{f.inherited.Declared, f.shard.State.Total}
+	if next := previous.nextCoverage(c, f.host.cfg.App.Projections[c.Name].Inputs, f.host.clock.Now()); !proto.Equal(next, c.Coverage) {
 		c.Coverage, f.dirty = next, true
 	}
 }
 
 // checkGeneration warns once after a restore about a projection whose results cannot be checked. It does
 // not stop the projection, because results that are entities were restored together with its offsets.
-func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
-	rt := f.rt
-	generation := rt.backend.Generation()
+func (f *Feed) checkGeneration(c *durablepb.Cursor) {
+	generation := f.host.cfg.Backend.Generation()
 	if generation == 0 || generation == c.Generation {
 		return
 	}
-	if c.Generation != 0 && c.Mode == durablepb.Cursor_RUNNING && rt.host.Projections[c.Name].Sink == nil {
-		rt.log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.run.shard.index,
+	if c.Generation != 0 && c.Mode == durablepb.Cursor_RUNNING && f.host.cfg.App.Projections[c.Name].Sink == nil {
+		f.host.cfg.Log.Warn("projection continues after a restore, and its results may include lost writes", "projection", c.Name, "shard", f.shard.Number,
 			"remedy", "rebuild it, unless its results were restored to the same moment")
 	}
 	c.Generation, f.dirty = generation, true
@@ -118,29 +148,29 @@ func (f *feedRun) checkGeneration(c *durablepb.Cursor) {
 
 // beginBuild makes a cursor start over: with the histories and states, and then with the later entries.
 // The states get a new number, because they may have changed while no projection was subscribed.
-func (f *feedRun) beginBuild(c *durablepb.Cursor, build uint64) {
-	if slices.ContainsFunc(f.rt.host.Projections[c.Name].Sources, func(s string) bool { return shardstate.ParseSource(s).States }) {
+func (f *Feed) beginBuild(c *durablepb.Cursor, build uint64) {
+	if slices.ContainsFunc(f.host.cfg.App.Projections[c.Name].Sources, func(s string) bool { return shardstate.ParseSource(s).States }) {
 		f.nextNumber()
 		f.reserved = true
 	}
 	c.Offset = &durablepb.Offset{Build: build, Number: f.pending.Last, Backfill: new(durablepb.Backfill)}
-	c.Since, c.Skips = f.rt.caller.Now(), nil
-	c.Coverage = fullCoverage(build, f.rt.host.Projections[c.Name].Inputs)
+	c.Since, c.Skips = f.host.clock.Now(), nil
+	c.Coverage = fullCoverage(build, f.host.cfg.App.Projections[c.Name].Inputs)
 }
 
 // nextNumber assigns a number. The first of a run begins an epoch.
-func (f *feedRun) nextNumber() uint64 {
+func (f *Feed) nextNumber() uint64 {
 	if !f.hasEpoch {
-		shardstate.BeginEpoch(f.pending, rand.Uint64()|1, f.rt.caller.Wall(time.Now()))
+		shardstate.BeginEpoch(f.pending, rand.Uint64()|1, f.host.clock.Wall(time.Now()))
 		f.hasEpoch, f.dirty = true, true
 	}
 	f.pending.Last, f.reserved = f.pending.Last+1, false
 	return f.pending.Last
 }
 
-// lastAfter returns the highest number once the results of prepare are added. A new epoch begins with a
-// number that cannot be predicted, so lastAfter reserves that one.
-func (f *feedRun) lastAfter(entries []*durablepb.FeedEntry) uint64 {
+// LastAfter returns the highest number once the results of Prepare are added. A new epoch begins with a
+// number that cannot be predicted, so LastAfter reserves that one.
+func (f *Feed) LastAfter(entries []*durablepb.FeedEntry) uint64 {
 	if len(entries) > 0 && !f.hasEpoch {
 		f.nextNumber()
 		f.reserved = true
@@ -148,22 +178,22 @@ func (f *feedRun) lastAfter(entries []*durablepb.FeedEntry) uint64 {
 	return f.pending.Last + uint64(len(entries))
 }
 
-// prepare returns the entries of a turn and the space that they need in its command, or why the shard
-// cannot take them now.
-func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (entries []*durablepb.FeedEntry, size int, err error) {
+// Prepare returns the entries of a turn and the space that they need in its command, or why the shard
+// cannot take them now. cached is the entry of the turn's entity, or nil.
+func (f *Feed) Prepare(t *typed.Turn, cached *cache.Entry, ch *durablepb.Change) (entries []*durablepb.FeedEntry, size int, err error) {
 	grows := false // a deletion is never refused
 	if len(t.Events) > 0 {
-		if t.Kind.History == shardstate.KeepAll && f.run.traits.Capped {
+		if t.Kind.History == shardstate.KeepAll && f.shard.Capped {
 			return nil, 0, errHistoryCapped
 		}
 		grows = shardstate.Subscribed(f.pending, shardstate.Source{Kind: ch.Kind})
 		for _, e := range t.Events {
 			e.Projected = grows
-			if grows || e.Keep != 0 || f.rt.host.CommitAllEvents {
+			if grows || e.Keep != 0 || f.host.cfg.App.CommitAllEvents {
 				entries = append(entries, e)
 			}
 		}
-		if err := f.run.shard.capacity().growthError(); err != nil && len(entries) > 0 {
+		if err := f.shard.GrowthError(); err != nil && len(entries) > 0 {
 			return nil, 0, err
 		}
 	}
@@ -173,7 +203,7 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 		grows = grows || len(ch.State) > 0
 	}
 	if grows && f.full() {
-		return nil, 0, fmt.Errorf("the shard's event feed is full until projection %q catches up or is dropped", shardstate.Slowest(f.state.Feed()).GetName())
+		return nil, 0, fmt.Errorf("the shard's event feed is full until projection %q catches up or is dropped", shardstate.Slowest(f.shard.State.Feed()).GetName())
 	}
 	for _, e := range entries {
 		size += shardstate.EntrySize(e)
@@ -181,8 +211,8 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 	if t.ErasesHistory {
 		size += commitlog.CommandOverhead + len(ch.Kind) + len(ch.Id)
 	}
-	if f.tracksHistory(a) {
-		size += shardstate.HistoryChangeSize(a.key, a.cached.History, t.ErasesHistory, entries)
+	if f.tracksHistory(cached) {
+		size += shardstate.HistoryChangeSize(shardstate.Key{Kind: t.Kind.Name, ID: t.ID}, cached.History, t.ErasesHistory, entries)
 	}
 	if size > 0 && (f.dirty || !f.hasEpoch || t.ErasesHistory) || t.EditCursors != nil {
 		size += f.pendingSize()
@@ -199,25 +229,27 @@ func (f *feedRun) prepare(a *activation, t *typed.Turn, ch *durablepb.Change) (e
 var errHistoryCapped = errors.New("KeepFullHistory needs a backend with a store, and the shard is kept in memory")
 
 // tracksHistory reports whether commands must carry the bounds of an entity's history.
-func (f *feedRun) tracksHistory(a *activation) bool { return f.state.InRows() && a.cached != nil }
-
-// maxBytes returns the limit of the feed. Any goroutine may call it.
-func (f *feedRun) maxBytes() int {
-	if f.run.traits.Capped {
-		return cmp.Or(f.rt.host.MaxFeedBytes, max(totalFeedBytes/f.rt.cfg.Shards, minFeedBytes))
-	}
-	return cmp.Or(f.rt.host.MaxFeedBytes, math.MaxInt)
+func (f *Feed) tracksHistory(cached *cache.Entry) bool {
+	return f.shard.State.InRows() && cached != nil
 }
 
-func (f *feedRun) full() bool { return f.state.FeedBytes() >= f.maxBytes() }
+// maxBytes returns the limit of the feed. Any goroutine may call it.
+func (f *Feed) maxBytes() int {
+	if f.shard.Capped {
+		return cmp.Or(f.host.cfg.App.MaxFeedBytes, max(totalFeedBytes/f.host.cfg.Shards, minFeedBytes))
+	}
+	return cmp.Or(f.host.cfg.App.MaxFeedBytes, math.MaxInt)
+}
+
+func (f *Feed) full() bool { return f.shard.State.FeedBytes() >= f.maxBytes() }
 
 // pendingSize bounds the encoded size of the pending state after one more turn.
-func (f *feedRun) pendingSize() int { return proto.Size(f.pending) + 4*commitlog.CommandOverhead }
+func (f *Feed) pendingSize() int { return proto.Size(f.pending) + 4*commitlog.CommandOverhead }
 
-// add adds the results of prepare to the command that has just taken the turn's change. Entries get their
+// Add adds the results of Prepare to the command that has just taken the turn's change. Entries get their
 // numbers here, so number order is commit order however long a handler has taken. They are kept apart
 // from the changes, so that the states of a busy entity still supersede each other.
-func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEntry, size int) {
+func (f *Feed) Add(t *typed.Turn, cached *cache.Entry, entries []*durablepb.FeedEntry, size int) {
 	if size == 0 {
 		return
 	}
@@ -226,7 +258,7 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 		change.Erasures = append(change.Erasures, &durablepb.Erasure{Kind: t.Kind.Name, Id: t.ID, Number: f.pending.Last})
 		f.dirty = true // it may remove the entry with the highest number
 	}
-	now := f.rt.caller.Wall(time.Now()).Truncate(time.Microsecond).UnixNano() // the precision of every backend
+	now := f.host.clock.Wall(time.Now()).Truncate(time.Microsecond).UnixNano() // the precision of every backend
 	for _, e := range entries {
 		e.Number, e.Time = f.nextNumber(), now
 		f.newest[shardstate.Source{Kind: e.Kind, States: e.Name == ""}] = e.Number
@@ -235,8 +267,8 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 		}
 	}
 	change.Entries = append(change.Entries, entries...)
-	if f.tracksHistory(a) {
-		a.cached.History = shardstate.ChangeHistory(change, a.key, a.cached.History, t.ErasesHistory, entries)
+	if f.tracksHistory(cached) {
+		cached.History = shardstate.ChangeHistory(change, shardstate.Key{Kind: t.Kind.Name, ID: t.ID}, cached.History, t.ErasesHistory, entries)
 	}
 	if t.EditCursors != nil {
 		t.EditCursors(f.pending)
@@ -248,31 +280,31 @@ func (f *feedRun) add(a *activation, t *typed.Turn, entries []*durablepb.FeedEnt
 }
 
 // change returns the feed's part of the pending command.
-func (f *feedRun) change() *durablepb.FeedChange {
-	if seq := f.run.log.Seq(); f.proposed != seq { // no other goroutine writes it
+func (f *Feed) change() *durablepb.FeedChange {
+	if seq := f.shard.Log.Seq(); f.proposed != seq { // no other goroutine writes it
 		f.mu.Lock()
 		f.proposed = seq
 		f.mu.Unlock()
 	}
-	return f.run.log.Feed()
+	return f.shard.Log.Feed()
 }
 
 // flush proposes the pending state if it has changed, and starts the missing workers.
-func (f *feedRun) flush() {
+func (f *Feed) flush() {
 	switch {
 	case !f.dirty, f.damage != nil:
 		f.updateWorkers()
-	case f.run.shard.MayAct() && !f.run.shard.capacity().Unwritable:
-		f.run.log.Reserve(Quorum, f.pendingSize())
+	case f.shard.Writable():
+		f.shard.Log.Reserve(commitlog.Quorum, f.pendingSize())
 		f.proposePending()
 	case !f.retrying:
 		f.retrying = true
-		f.posted.after(pollInterval, func() { f.retrying = false; f.flush() })
+		f.shard.After(flushRetryDelay, func() { f.retrying = false; f.flush() })
 	}
 }
 
 // proposePending adds the pending state to the next command.
-func (f *feedRun) proposePending() {
+func (f *Feed) proposePending() {
 	shardstate.Trim(f.pending)
 	change := f.change()
 	if f.reserved { // replicas take the highest number from the entries
@@ -284,7 +316,7 @@ func (f *feedRun) proposePending() {
 
 // updateWorkers gives each proposed cursor a worker for its current build and mode, and replaces the
 // workers that were cancelled.
-func (f *feedRun) updateWorkers() {
+func (f *Feed) updateWorkers() {
 	f.update(func() {
 		f.trimmed = f.pending.Trimmed
 		for _, c := range f.pending.Cursors {
@@ -295,8 +327,8 @@ func (f *feedRun) updateWorkers() {
 	})
 }
 
-// advance records that the commands up to seq are applied. Only the actor calls it.
-func (f *feedRun) advance(seq uint64) {
+// Advance records that the commands up to seq are applied.
+func (f *Feed) Advance(seq uint64) {
 	if f.applied < f.proposed { // no other goroutine writes these
 		f.update(func() {
 			f.applied = seq
@@ -306,7 +338,7 @@ func (f *feedRun) advance(seq uint64) {
 }
 
 // update calls change with the lock held, and wakes the goroutines in waitFor.
-func (f *feedRun) update(change func()) {
+func (f *Feed) update(change func()) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	change()
@@ -317,7 +349,7 @@ func (f *feedRun) update(change func()) {
 }
 
 // waitFor waits until done, which it calls with the lock held, returns true.
-func (f *feedRun) waitFor(ctx context.Context, done func() bool) error {
+func (f *Feed) waitFor(ctx context.Context, done func() bool) error {
 	for {
 		f.mu.Lock()
 		if done() {
@@ -337,10 +369,17 @@ func (f *feedRun) waitFor(ctx context.Context, done func() bool) error {
 	}
 }
 
-// sync waits until the committed state has all changes of the feed that were proposed before the call.
-func (f *feedRun) sync(ctx context.Context) error {
+// Sync waits until the committed state has all changes of the feed that were proposed before the call. Any
+// goroutine may call it.
+func (f *Feed) Sync(ctx context.Context) error {
 	f.mu.Lock()
 	proposed := f.proposed
 	f.mu.Unlock()
 	return f.waitFor(ctx, func() bool { return f.applied >= proposed })
 }
+
+// Proposed returns the highest number that is taken, and the newest command that changes the feed.
+func (f *Feed) Proposed() (last, command uint64) { return f.pending.Last, f.proposed }
+
+// Reader returns the reader of the committed entries. Any goroutine may call it.
+func (f *Feed) Reader() shardstate.FeedReader { return f.shard.State.FeedReader() }

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"context"
@@ -24,7 +24,7 @@ type purgeLookahead struct {
 }
 
 // moveTo forgets the purges up to a worker's offset, and adds those of the batch that follows it.
-func (l *purgeLookahead) moveTo(offset uint64, b *feedBatch) {
+func (l *purgeLookahead) moveTo(offset uint64, b *batch) {
 	maps.DeleteFunc(l.newest, func(_ shardstate.Key, number uint64) bool { return number <= offset })
 	if offset < l.after || offset >= l.upTo { // the offset of a restored sink can go back
 		*l = purgeLookahead{}
@@ -67,19 +67,19 @@ func (l *purgeLookahead) extend(ctx context.Context, r batchReader, upTo uint64)
 
 // withholdStates removes the states that would overtake a purge from a batch that has just been read. It
 // empties the batch if the search for purges needs another step.
-func (w *projector) withholdStates(ctx context.Context, r batchReader, b *feedBatch) error {
+func (w *projector) withholdStates(ctx context.Context, r batchReader, b *batch) error {
 	w.purges.moveTo(w.offset.Number, b)
 	if !slices.ContainsFunc(b.items, feedItem.hasState) {
 		return nil
 	}
 	last := w.f.lastPurge.Load()
 	if last > r.last { // a database may show a commit before the shard has applied it
-		if err := w.f.sync(ctx); err != nil {
+		if err := w.f.Sync(ctx); err != nil {
 			return err
 		}
 	}
 	if paused, err := w.purges.extend(ctx, r, last); paused || err != nil {
-		*b = feedBatch{end: feedPosition{w.offset.Number, w.offset.Backfill}}
+		*b = batch{end: position{w.offset.Number, w.offset.Backfill}}
 		return err
 	}
 	w.f.mu.Lock()

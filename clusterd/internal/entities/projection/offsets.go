@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"slices"
@@ -12,8 +12,8 @@ const confirmDelay = time.Second
 
 // wakeWorkers wakes the idle workers whose sources have new entries. It moves the offsets of the others to
 // the end of the feed, so they neither run nor read. Only the actor calls it, with the lock held.
-func (f *feedRun) wakeWorkers() {
-	last := f.state.Feed().Last
+func (f *Feed) wakeWorkers() {
+	last := f.shard.State.Feed().Last
 	for _, w := range f.workers { // order: workers are independent
 		switch {
 		case w.idle == nil || !w.hasWork(last):
@@ -21,7 +21,7 @@ func (f *feedRun) wakeWorkers() {
 			close(w.idle)
 			w.idle = nil
 		default:
-			w.offset, w.oldest = movedTo(w.offset, feedPosition{number: last}), time.Time{}
+			w.offset, w.oldest = movedTo(w.offset, position{number: last}), time.Time{}
 			f.storeOffsetsSoon()
 		}
 	}
@@ -29,16 +29,16 @@ func (f *feedRun) wakeWorkers() {
 
 // mayHaveRecords reports whether entries after the offset of an idle worker belong to its sources. Such a
 // worker has passed the entries of earlier runs. During an upgrade, its cursor has the sources of both programs.
-func (f *feedRun) mayHaveRecords(w *projector) bool {
+func (f *Feed) mayHaveRecords(w *projector) bool {
 	return slices.ContainsFunc(w.cursor.Sources, func(s string) bool { return f.newest[shardstate.ParseSource(s)] > w.offset.Number })
 }
 
 // storeOffsetsSoon schedules storeOffsets, without a delay if the feed is filling up. Callers hold the lock.
-func (f *feedRun) storeOffsetsSoon() {
+func (f *Feed) storeOffsetsSoon() {
 	if f.confirm == nil {
-		f.confirm = time.AfterFunc(confirmDelay, func() { f.posted.post(f.storeOffsets) })
+		f.confirm = time.AfterFunc(confirmDelay, func() { f.shard.Post(f.storeOffsets) })
 	}
-	if f.state.FeedBytes() < f.maxBytes()/4 {
+	if f.shard.State.FeedBytes() < f.maxBytes()/4 {
 		return
 	}
 	pending := f.confirm.Stop()
@@ -48,7 +48,7 @@ func (f *feedRun) storeOffsetsSoon() {
 }
 
 // storeOffsets proposes the offsets of all workers. Only the actor calls it.
-func (f *feedRun) storeOffsets() {
+func (f *Feed) storeOffsets() {
 	moved := false
 	f.mu.Lock()
 	for _, c := range f.pending.Cursors {

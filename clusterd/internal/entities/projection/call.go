@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"context"
@@ -9,11 +9,12 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/clusterd/internal/wait"
 )
 
 // projectionCall runs the application's code for a projection: one handler, or one transaction of a sink.
 type projectionCall struct {
-	rt      *Runtime
+	host    *Host
 	name    string
 	current atomic.Pointer[feedItem] // whose handler is running or has failed
 	done    chan struct{}
@@ -27,8 +28,8 @@ func (abandonedError) Error() string {
 	return "the handler has ignored its deadline, and is still running"
 }
 
-func newProjectionCall(rt *Runtime, name string) *projectionCall {
-	return &projectionCall{rt: rt, name: name, done: make(chan struct{})}
+func newProjectionCall(host *Host, name string) *projectionCall {
+	return &projectionCall{host: host, name: name, done: make(chan struct{})}
 }
 
 // HandlerName identifies the projection for operators.
@@ -38,7 +39,7 @@ func (c *projectionCall) HandlerName() string { return "projection " + c.name }
 // if ctx ends, because a rebuild must not clear the results while a handler is writing.
 func (c *projectionCall) run(ctx context.Context, timeout time.Duration, f func(context.Context) error) error {
 	var call contain.Call
-	call.Init(c.rt.containment, c)
+	call.Init(c.host.cfg.Containment, c)
 	if err := call.Begin(ctx, contain.Work{}); err != nil { // the projector has admitted its batch
 		return err
 	}
@@ -47,10 +48,10 @@ func (c *projectionCall) run(ctx context.Context, timeout time.Duration, f func(
 	go func() {
 		defer close(c.done)
 		defer call.Returned(false)
-		growStack()
-		guard(func() { c.err = f(ctx) }, c.panicked)
+		contain.GrowStack()
+		contain.Guard(func() { c.err = f(ctx) }, c.panicked)
 	}()
-	inTime := call.Await(c.done, plus(timeout, c.rt.host.abandonAfter))
+	inTime := call.Await(c.done, wait.Sum(timeout, c.host.cfg.AbandonAfter))
 	if !inTime {
 		return abandonedError{c}
 	}
@@ -63,7 +64,7 @@ func (c *projectionCall) handle(ctx context.Context, build uint64, item *feedIte
 		return err
 	}
 	c.current.Store(item)
-	err := c.rt.host.Projections[c.name].Handle(ctx, c.rt.sys, build, item.FeedEntry)
+	err := c.host.cfg.App.Projections[c.name].Handle(ctx, c.host.cfg.System, build, item.FeedEntry)
 	if err == nil {
 		c.current.Store(nil)
 	}
@@ -75,6 +76,6 @@ func (c *projectionCall) panicked(reason any) {
 	if item := c.current.Load(); item != nil {
 		kind, id = typed.DeclaredName(item.Kind), item.Id
 	}
-	c.rt.log.Error("projection handler panicked", "projection", c.name, "kind", kind, "id", id, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
+	c.host.cfg.Log.Error("projection handler panicked", "projection", c.name, "kind", kind, "id", id, "panic", fmt.Sprint(reason), "stack", string(debug.Stack()))
 	c.err = fmt.Errorf("panic: %v", reason)
 }

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"context"
@@ -61,7 +61,7 @@ func (w *projector) resumeSink() (err error) {
 		}
 		return err
 	}
-	offset, err := resumeAt(w.f.state.Feed(), w.offset, w.stored)
+	offset, err := resumeAt(w.f.shard.State.Feed(), w.offset, w.stored)
 	if err == nil && offset != w.offset {
 		w.advance(offset)
 	}
@@ -69,7 +69,7 @@ func (w *projector) resumeSink() (err error) {
 }
 
 // commit handles a batch with a sink.
-func (w *projector) commit(b feedBatch) error {
+func (w *projector) commit(b batch) error {
 	if len(b.items) == 0 && w.offset.Backfill == nil {
 		w.pass(b)
 		return nil
@@ -86,7 +86,7 @@ func (w *projector) commit(b feedBatch) error {
 // No handler may run earlier, because a sink that has lost its offset would be taken for an unused one.
 func (w *projector) establishOffset() error {
 	if w.offset.Commits == 0 {
-		if err := w.transact(feedBatch{end: feedPosition{w.offset.Number, w.offset.Backfill}}); err != nil {
+		if err := w.transact(batch{end: position{w.offset.Number, w.offset.Backfill}}); err != nil {
 			return err
 		}
 	}
@@ -97,19 +97,19 @@ func (w *projector) establishOffset() error {
 }
 
 // transact handles the beginning of a batch in one transaction of the sink.
-func (w *projector) transact(b feedBatch) error {
+func (w *projector) transact(b batch) error {
 	b.limit(w.pacer.size)
 	next := movedTo(w.offset, b.end)
 	next.Commits, next.Seen = next.Commits+1, max(next.Seen, next.Number)
 	if slices.ContainsFunc(b.items, func(item feedItem) bool { return item.Name == "" }) { // a state may be newer than its mark
 		ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 		defer cancel()
-		if err := w.f.sync(ctx); err != nil {
+		if err := w.f.Sync(ctx); err != nil {
 			return fmt.Errorf("wait for the shard's commits: %w", err)
 		}
-		next.Seen = w.f.state.Feed().Last
+		next.Seen = w.f.shard.State.Feed().Last
 	}
-	next.Epoch = shardstate.EpochOf(w.f.state.Feed(), next.Seen)
+	next.Epoch = shardstate.EpochOf(w.f.shard.State.Feed(), next.Seen)
 	part := w.partTo(next, b.items)
 	pace, err := w.shared.writer.commits.Do(w.ctx, part)
 	if err != nil {
@@ -124,7 +124,7 @@ func (w *projector) transact(b feedBatch) error {
 
 func (w *projector) partTo(offset *durablepb.Offset, items []feedItem) sinkPart {
 	return sinkPart{
-		OffsetChange: typed.OffsetChange{Shard: w.shard, StoreEpoch: w.f.state.Epoch(), From: w.stored, To: offset},
+		OffsetChange: typed.OffsetChange{Shard: w.shard, StoreEpoch: w.f.shard.State.Epoch(), From: w.stored, To: offset},
 		items:        items, alone: w.pacer.failing || w.pacer.singles > 0, probe: time.Now().Before(w.pacer.probeUntil),
 	}
 }

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"fmt"

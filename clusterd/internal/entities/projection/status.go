@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"cmp"
@@ -54,7 +54,7 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 	}
 	if c := w.cursor.Coverage; w.projection != nil {
 		s.Missed = describeMissed(c, w.projection.Inputs)
-		s.MissedRecently = len(c.Missed) > 0 && time.Duration(w.rt.caller.Now()-c.MissedAt).Abs() < missedWarningTime
+		s.MissedRecently = len(c.Missed) > 0 && time.Duration(w.host.clock.Now()-c.MissedAt).Abs() < missedWarningTime
 	}
 	if w.failing != nil {
 		s.Failing, s.Crashed = w.failing.record, errors.Is(w.failing, contain.ErrFatal)
@@ -72,19 +72,19 @@ func (w *projector) status(feed *durablepb.FeedState) *durablepb.ProjectionStatu
 
 // pastTime converts a stored time to the monotonic clock. It returns fallback for a time in the future,
 // which a wrong clock has stored, and which would hide the lag until it is reached.
-func (rt *Runtime) pastTime(stored int64, fallback time.Time) time.Time {
+func (h *Host) pastTime(stored int64, fallback time.Time) time.Time {
 	now := time.Now()
-	if age := rt.caller.Wall(now).Sub(time.Unix(0, stored)); age >= 0 {
+	if age := h.clock.Wall(now).Sub(time.Unix(0, stored)); age >= 0 {
 		return now.Add(-age)
 	}
 	return fallback
 }
 
 // eachStatus reports all projections but those that were both dropped and removed from the program.
-func (f *feedRun) eachStatus(report func(name string, status *durablepb.ProjectionStatus)) {
+func (f *Feed) eachStatus(report func(name string, status *durablepb.ProjectionStatus)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	feed := f.state.Feed()
+	feed := f.shard.State.Feed()
 	for name, w := range f.workers { // order: up to the caller
 		if s := w.status(feed); !s.Dropped || w.projection != nil {
 			report(name, s)
@@ -92,45 +92,45 @@ func (f *feedRun) eachStatus(report func(name string, status *durablepb.Projecti
 	}
 }
 
-// FeedStats describes the feeds of the shards that a node serves.
-type FeedStats struct {
+// Stats describes the feeds of the shards that a node serves.
+type Stats struct {
 	Projections []typed.ProjectionStatus // sorted by name
 	Bytes       int                      // of the waiting entries, unless they are in a database
 	FullShards  int
 	Slowest     string // the slowest projection of some full shard
 }
 
-// FeedStats returns the current statistics. It does no I/O.
-func (rt *Runtime) FeedStats() (s FeedStats) {
+// Stats returns the current statistics. It does no I/O.
+func (h *Host) Stats() (s Stats) {
 	totals := typed.ProjectionTotals{}
-	for name := range rt.host.Projections { // order: into a map
+	for name := range h.cfg.App.Projections { // order: into a map
 		totals.Add(name, new(durablepb.ProjectionStatus))
 	}
-	for shard := range rt.feeds.runs {
-		f := rt.feeds.runs[shard].Load()
+	for shard := range h.feeds {
+		f := h.feeds[shard].Load()
 		if f == nil {
 			continue
 		}
 		f.eachStatus(totals.Add)
-		s.Bytes += f.state.FeedBytes()
+		s.Bytes += f.shard.State.FeedBytes()
 		if f.full() {
-			s.FullShards, s.Slowest = s.FullShards+1, shardstate.Slowest(f.state.Feed()).GetName()
+			s.FullShards, s.Slowest = s.FullShards+1, shardstate.Slowest(f.shard.State.Feed()).GetName()
 		}
 	}
 	s.Projections = totals.Sorted()
 	return s
 }
 
-// feedFindings omits IDs and the errors of handlers, which may quote an entity's data.
-func (rt *Runtime) feedFindings() (all []health.Finding) {
+// findings omits IDs and the errors of handlers, which may quote an entity's data.
+func (h *Host) findings() (all []health.Finding) {
 	add := func(c *health.Condition, remedy, format string, args ...any) {
 		all = append(all, health.Finding{Condition: c, Text: fmt.Sprintf(format, args...), Remedy: remedy})
 	}
-	stats := rt.FeedStats()
+	stats := h.Stats()
 	for _, p := range stats.Projections {
 		if fatal := countCrashed(p); fatal > 0 {
 			add(health.WorkFatal, "find the records with pandoctl projections and the cause in the last output of the crashed processes, deploy a fix, and run pandoctl resume-projection "+p.Name+"; or skip the record with pandoctl skip-event",
-				"projection %s has stopped at %s whose handler crashed its process each time", p.Name, countOf(fatal, "record"))
+				"projection %s has stopped at %s whose handler crashed its process each time", p.Name, health.CountOf(fatal, "record"))
 			p.Stopped -= fatal
 		}
 		if p.MissedRecently {
@@ -138,7 +138,7 @@ func (rt *Runtime) feedFindings() (all []health.Finding) {
 				"the sources of projection %s have changed, so its results may lack %s", p.Name, strings.Join(p.Missed, ", "))
 		}
 		switch {
-		case p.Stopped > 0 && rt.host.Projections[p.Name] == nil:
+		case p.Stopped > 0 && h.cfg.App.Projections[p.Name] == nil:
 			add(health.ProjectionStopped, "add its handlers to the program, or drop it", "events are kept for projection %s, which this program lacks", p.Name)
 		case p.Stopped > 0:
 			add(health.ProjectionStopped, "run pandoctl projections to see its error; it resumes once the cause is fixed, unless the error asks for a rebuild", "projection %s has stopped in %d of this node's shards", p.Name, p.Stopped)

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"cmp"
@@ -35,12 +35,12 @@ const (
 // are spread and moved with the shards. It ends with the run, when its cursor gets another build or mode,
 // or when an operator restarts it.
 type projector struct {
-	f          *feedRun
-	rt         *Runtime
+	f          *Feed
+	host       *Host
 	shard      int
 	cursor     *durablepb.Cursor // as at the start
 	projection *typed.Projection // nil if the program lacks it
-	shared     projectionHost
+	shared     resources
 	since      time.Time // about when the build began
 	ctx        context.Context
 	cancel     context.CancelFunc
@@ -66,13 +66,13 @@ type projector struct {
 }
 
 // startProjector starts a worker that takes the place of previous, which may be nil.
-func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *projector {
+func startProjector(f *Feed, c *durablepb.Cursor, previous *projector) *projector {
 	w := &projector{
-		f: f, rt: f.rt, shard: f.run.shard.index, cursor: c, projection: f.rt.host.Projections[c.Name], done: make(chan struct{}),
-		offset: cmp.Or(c.Offset, new(durablepb.Offset)), since: f.rt.pastTime(c.Since, time.Now()),
-		shared: f.rt.feeds.projections[c.Name], pacer: sinkPacer{size: shardstate.FeedPageEntries}, withheld: map[uint64]uint64{},
+		f: f, host: f.host, shard: f.shard.Number, cursor: c, projection: f.host.cfg.App.Projections[c.Name], done: make(chan struct{}),
+		offset: cmp.Or(c.Offset, new(durablepb.Offset)), since: f.host.pastTime(c.Since, time.Now()),
+		shared: f.host.projections[c.Name], pacer: sinkPacer{size: shardstate.FeedPageEntries}, withheld: map[uint64]uint64{},
 	}
-	w.ctx, w.cancel = context.WithCancel(f.run.ctx)
+	w.ctx, w.cancel = context.WithCancel(f.ctx)
 	if previous != nil {
 		previous.cancel()
 	}
@@ -81,7 +81,7 @@ func startProjector(f *feedRun, c *durablepb.Cursor, previous *projector) *proje
 		if previous != nil {
 			<-previous.done
 		}
-		if c.Mode != durablepb.Cursor_DROPPED && f.sync(w.ctx) == nil { // the cursor is committed
+		if c.Mode != durablepb.Cursor_DROPPED && f.Sync(w.ctx) == nil { // the cursor is committed
 			w.run()
 		}
 	}()
@@ -123,7 +123,7 @@ func (w *projector) run() {
 // a slot. Without a sink, its late result counts. The wait doubles, so that any slow handler completes.
 func (w *projector) awaitAbandoned(call *projectionCall, failure error) error {
 	w.fail(failure)
-	w.patience = max(plus(w.patience, w.patience), hangInterval)
+	w.patience = max(wait.Sum(w.patience, w.patience), hangInterval)
 	if w.shared.writer == nil {
 		w.patience = max(w.patience, lateResultWait)
 	}
@@ -142,7 +142,7 @@ func (w *projector) awaitAbandoned(call *projectionCall, failure error) error {
 // awaitWork waits until there is a step to take.
 func (w *projector) awaitWork() error {
 	w.f.mu.Lock()
-	if w.hasWork(w.f.state.Feed().Last) {
+	if w.hasWork(w.f.shard.State.Feed().Last) {
 		w.f.mu.Unlock()
 		return nil
 	}
@@ -177,7 +177,7 @@ func (w *projector) fail(err error) {
 	if errors.Is(err, errNotNow) || errors.Is(err, shardstate.ErrStaleReader) || time.Since(w.conflicts) < projectionTimeout {
 		failure, failing = w.failure, w.failing
 	} else if failure != w.failure {
-		w.rt.log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure,
+		w.host.cfg.Log.Error("projection has stopped and will be retried", "projection", w.cursor.Name, "shard", w.shard, "error", failure,
 			"remedy", "fix the cause, or see pandoctl projections and pandoctl skip-event")
 	}
 	w.f.update(func() { w.ready, w.failure, w.failing = false, failure, failing })
@@ -189,7 +189,7 @@ func (w *projector) step() error {
 	switch {
 	case w.f.damage != nil:
 		return w.f.damage
-	case w.rt.backend.Upgrading() && slices.ContainsFunc(w.cursor.Sources, lacks):
+	case w.host.cfg.Backend.Upgrading() && slices.ContainsFunc(w.cursor.Sources, lacks):
 		return errNotNow
 	case w.projection == nil:
 		return errUnhostedProjection
@@ -199,7 +199,7 @@ func (w *projector) step() error {
 		return err
 	}
 	defer slot.Release()
-	if !w.rt.backend.MayServe(w.shard) {
+	if !w.host.cfg.Backend.MayServe(w.shard) {
 		return errNotNow
 	}
 	if err := w.resume(); err != nil || w.cursor.Mode != durablepb.Cursor_RUNNING {
@@ -209,9 +209,9 @@ func (w *projector) step() error {
 	if err != nil {
 		return err
 	}
-	if len(b.items) > 0 && !w.rt.host.types.MayWrite() {
+	if len(b.items) > 0 && !w.host.cfg.Types.MayWrite() {
 		slot.Release()
-		w.rt.host.types.AwaitWritable(w.ctx)
+		w.host.cfg.Types.AwaitWritable(w.ctx)
 		return nil // the next step reads the batch again
 	}
 	admitted, err := w.admit(&b, &slot)
@@ -242,10 +242,10 @@ func (w *projector) resume() error {
 	return nil
 }
 
-func (w *projector) read() (feedBatch, error) {
+func (w *projector) read() (batch, error) {
 	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 	defer cancel()
-	r := batchReader{w.f.state.FeedReader(), w.projection, w.cursor, w.f.state.Feed().Last}
+	r := batchReader{w.f.Reader(), w.projection, w.cursor, w.f.shard.State.Feed().Last}
 	b, err := r.read(ctx, w.offset)
 	if err == nil {
 		err = w.withholdStates(ctx, r, &b)
@@ -262,7 +262,7 @@ func (w *projector) read() (feedBatch, error) {
 	case w.offset.Backfill != nil:
 		w.oldest = w.since
 	case len(b.items) > 0:
-		w.oldest = w.rt.pastTime(b.items[0].Time, w.oldest)
+		w.oldest = w.host.pastTime(b.items[0].Time, w.oldest)
 	case b.end.number > w.offset.Number: // otherwise nothing is waiting, or the search for purges continues
 		w.oldest = time.Time{}
 	}
@@ -270,10 +270,10 @@ func (w *projector) read() (feedBatch, error) {
 }
 
 // deliver handles a batch without a sink.
-func (w *projector) deliver(b feedBatch) error {
+func (w *projector) deliver(b batch) error {
 	began := time.Now()
 	for _, item := range b.items {
-		call, build := newProjectionCall(w.rt, w.cursor.Name), w.offset.Build
+		call, build := newProjectionCall(w.host, w.cursor.Name), w.offset.Build
 		if err := call.run(w.ctx, projectionTimeout, func(ctx context.Context) error { return call.handle(ctx, build, &item) }); err != nil {
 			return item.failed(err)
 		}
@@ -287,8 +287,8 @@ func (w *projector) deliver(b feedBatch) error {
 }
 
 // pass moves the offset to the end of a batch that has no more work.
-func (w *projector) pass(b feedBatch) {
-	if b.end != (feedPosition{w.offset.Number, w.offset.Backfill}) {
+func (w *projector) pass(b batch) {
+	if b.end != (position{w.offset.Number, w.offset.Backfill}) {
 		w.advance(movedTo(w.offset, b.end))
 	}
 }
@@ -302,7 +302,7 @@ func (w *projector) advance(offset *durablepb.Offset) {
 }
 
 func (w *projector) committedOffset() *durablepb.Offset {
-	return shardstate.CursorOf(w.f.state.Feed(), w.cursor.Name).GetOffset()
+	return shardstate.CursorOf(w.f.shard.State.Feed(), w.cursor.Name).GetOffset()
 }
 
 // commitOffset returns once the shard has committed the offset.
@@ -313,7 +313,7 @@ func (w *projector) commitOffset() error {
 	}
 	ctx, cancel := context.WithTimeout(w.ctx, projectionTimeout)
 	defer cancel()
-	w.f.posted.post(w.f.storeOffsets)
+	w.f.shard.Post(w.f.storeOffsets)
 	if err := w.f.waitFor(ctx, committed); err != nil {
 		return fmt.Errorf("store the offset in the shard: %w", err)
 	}

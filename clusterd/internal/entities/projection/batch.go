@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"context"
@@ -13,8 +13,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 )
 
-// feedPosition is the part of an offset that says where reading continues.
-type feedPosition struct {
+// position is the part of an offset that says where reading continues.
+type position struct {
 	number   uint64
 	backfill *durablepb.Backfill
 }
@@ -22,7 +22,7 @@ type feedPosition struct {
 // feedItem is an entry for a projection's handler.
 type feedItem struct {
 	*durablepb.FeedEntry
-	end feedPosition // the position once it is handled
+	end position // the position once it is handled
 	// covers is the number of an event or a purge. For a state, it is a number up to which the state includes all changes.
 	covers uint64
 }
@@ -46,10 +46,10 @@ func describeRecord(r *durablepb.RecordName) string {
 	return fmt.Sprintf("event %d, %s.%s of %.80q", r.Number, typed.DeclaredName(r.Kind), r.Event, r.Id)
 }
 
-// feedBatch is the next work of a projection in one shard.
-type feedBatch struct {
+// batch is the next work of a projection in one shard.
+type batch struct {
 	items []feedItem
-	end   feedPosition // the position once all items are handled
+	end   position // the position once all items are handled
 }
 
 // batchReader reads the records of one projection from a shard.
@@ -61,21 +61,21 @@ type batchReader struct {
 }
 
 // read returns the batch after an offset.
-func (r batchReader) read(ctx context.Context, offset *durablepb.Offset) (feedBatch, error) {
+func (r batchReader) read(ctx context.Context, offset *durablepb.Offset) (batch, error) {
 	switch {
 	case offset.Backfill != nil:
 		return r.readBackfill(ctx, offset)
 	case offset.Number < r.last:
 		return r.readFeed(ctx, offset.Number)
 	}
-	return feedBatch{end: feedPosition{number: offset.Number}}, nil
+	return batch{end: position{number: offset.Number}}, nil
 }
 
 func (r batchReader) wants(e *durablepb.FeedEntry) bool {
 	return r.projection.Wants(e) && !shardstate.Skips(r.cursor, e)
 }
 
-func (r batchReader) item(e *durablepb.FeedEntry, end feedPosition) feedItem {
+func (r batchReader) item(e *durablepb.FeedEntry, end position) feedItem {
 	if readsLatest(e) {
 		return feedItem{e, end, max(r.last, e.Number)}
 	}
@@ -83,9 +83,9 @@ func (r batchReader) item(e *durablepb.FeedEntry, end feedPosition) feedItem {
 }
 
 // readFeed returns the batch after a number.
-func (r batchReader) readFeed(ctx context.Context, after uint64) (feedBatch, error) {
+func (r batchReader) readFeed(ctx context.Context, after uint64) (batch, error) {
 	page, err := r.Entries(ctx, after, r.last)
-	b := feedBatch{end: feedPosition{number: pageEnd(page, r.last)}}
+	b := batch{end: position{number: pageEnd(page, r.last)}}
 	marks := map[shardstate.Key]int{} // the index of an entity's last item, if that is a mark
 	for _, e := range page.Entries {
 		if !r.wants(e) {
@@ -100,7 +100,7 @@ func (r batchReader) readFeed(ctx context.Context, after uint64) (feedBatch, err
 		if readsLatest(e) {
 			marks[key] = len(b.items)
 		}
-		b.items = append(b.items, r.item(e, feedPosition{number: e.Number}))
+		b.items = append(b.items, r.item(e, position{number: e.Number}))
 	}
 	return b, err
 }
@@ -114,7 +114,7 @@ func pageEnd(page shardstate.FeedPage, upTo uint64) uint64 {
 }
 
 // readBackfill returns the next batch of a build.
-func (r batchReader) readBackfill(ctx context.Context, offset *durablepb.Offset) (b feedBatch, err error) {
+func (r batchReader) readBackfill(ctx context.Context, offset *durablepb.Offset) (b batch, err error) {
 	b.end.number = offset.Number
 	p, after := r.projection, offset.Backfill
 	i, found := slices.BinarySearch(p.Sources, after.Source)
@@ -149,14 +149,14 @@ func (r batchReader) readBackfill(ctx context.Context, offset *durablepb.Offset)
 }
 
 // limit shortens the batch to n items, if it has more.
-func (b *feedBatch) limit(n int) {
+func (b *batch) limit(n int) {
 	if len(b.items) > n {
 		b.items, b.end = b.items[:n], b.items[n-1].end
 	}
 }
 
 // movedTo returns a copy of an offset at another position.
-func movedTo(offset *durablepb.Offset, to feedPosition) *durablepb.Offset {
+func movedTo(offset *durablepb.Offset, to position) *durablepb.Offset {
 	next := proto.CloneOf(offset)
 	next.Number, next.Backfill = to.number, to.backfill
 	return next

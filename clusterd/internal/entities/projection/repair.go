@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"errors"
@@ -12,8 +12,8 @@ import (
 // recordError is a failure that one record has caused. An operator may skip that record.
 type recordError struct {
 	record *durablepb.RecordName
-	covers uint64       // see feedItem
-	end    feedPosition // see feedItem
+	covers uint64   // see feedItem
+	end    position // see feedItem
 	cause  error
 }
 
@@ -24,7 +24,7 @@ func (e *recordError) Error() string { return describeRecord(e.record) + ": " + 
 func (e *recordError) Unwrap() error { return e.cause }
 
 // skip stores the skip in the cursor, so that it holds on any primary and whatever offset a sink has.
-func (f *feedRun) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb.Outcome {
+func (f *Feed) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb.Outcome {
 	if failure := f.checkHosted(r.Name); failure != nil {
 		return failure
 	}
@@ -45,12 +45,12 @@ func (f *feedRun) skip(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb
 	}
 	t.AfterCommit = append(t.AfterCommit, func() {
 		w.forgive(failing)
-		f.rt.log.Warn("projection skips a record at an operator's request", "projection", r.Name, "shard", w.shard, "record", describeRecord(record))
+		f.host.cfg.Log.Warn("projection skips a record at an operator's request", "projection", r.Name, "shard", w.shard, "record", describeRecord(record))
 	})
 	return typed.OK(nil)
 }
 
-func (f *feedRun) retry(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb.Outcome {
+func (f *Feed) retry(t *typed.Turn, r *durablepb.ProjectionRequest) *durablepb.Outcome {
 	if failure := f.checkHosted(r.Name); failure != nil {
 		return failure
 	}
@@ -64,7 +64,7 @@ func (f *feedRun) retry(t *typed.Turn, r *durablepb.ProjectionRequest) *durablep
 }
 
 // stoppedWorker returns a projection's worker if its last step has failed, and the failing record, if any.
-func (f *feedRun) stoppedWorker(name string) (*projector, *recordError) {
+func (f *Feed) stoppedWorker(name string) (*projector, *recordError) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if w := f.workers[name]; w != nil && w.failure != "" {
@@ -75,7 +75,7 @@ func (f *feedRun) stoppedWorker(name string) (*projector, *recordError) {
 
 // restartWorker cancels a cursor's worker. Once the pending state is proposed, a successor continues from the same
 // offset. Only the actor calls it.
-func (f *feedRun) restartWorker(c *durablepb.Cursor) {
+func (f *Feed) restartWorker(c *durablepb.Cursor) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	w := f.workers[c.Name]

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"context"
@@ -25,7 +25,7 @@ const (
 // sinkWriter runs the transactions of one projection for all shards of a node. The shards that wait for a
 // connection share the next transaction, and thereby its round trips. It is safe for concurrent use.
 type sinkWriter struct {
-	rt   *Runtime
+	host *Host
 	name string
 	sink typed.Sink
 	// A transaction takes a slot of the projection, and then one that all projections of the pool share.
@@ -57,8 +57,8 @@ type sinkError struct{ error }
 
 func (e sinkError) Unwrap() error { return e.error }
 
-func newSinkWriter(rt *Runtime, name string, sink typed.Sink, connections int, pool wait.Slots) *sinkWriter {
-	s := &sinkWriter{rt: rt, name: name, sink: sink, own: make(wait.Slots, connections), pool: pool}
+func newSinkWriter(host *Host, name string, sink typed.Sink, connections int, pool wait.Slots) *sinkWriter {
+	s := &sinkWriter{host: host, name: name, sink: sink, own: make(wait.Slots, connections), pool: pool}
 	s.offsets.Workers, s.offsets.Fit, s.offsets.Serve = 1, func(all []offsetRequest) int { return len(all) }, s.readOffsets
 	s.commits.Workers, s.commits.Fit = connections, s.fit
 	s.commits.Serve = func(ctx context.Context, parts []commitRequest) { s.commit(ctx, parts, parts[0].In.probe) }
@@ -119,7 +119,7 @@ func (s *sinkWriter) commit(ctx context.Context, parts []commitRequest, probe bo
 	if len(parts) == 0 {
 		return
 	}
-	tx := &sharedTransaction{call: newProjectionCall(s.rt, s.name), parts: parts, applied: make([]atomic.Bool, len(parts))}
+	tx := &sharedTransaction{call: newProjectionCall(s.host, s.name), parts: parts, applied: make([]atomic.Bool, len(parts))}
 	err := s.withConnection(ctx, func() error { return tx.run(ctx, s.sink, s.timeout(probe)) })
 	pace, culprit := s.learn(tx, err), tx.current.Load()
 	switch {

@@ -1,4 +1,4 @@
-package entities
+package projection
 
 import (
 	"errors"
@@ -20,8 +20,8 @@ func (w *projector) inherited(item feedItem) bool {
 //
 // The offset is durable before an inherited batch runs, so a record that crashes the process is within one
 // page of it. After repeated crashes admit therefore shortens only that many batches to single records.
-func (w *projector) admit(b *feedBatch, slot *wait.Slot) (contain.Batch, error) {
-	recovery := w.f.recovery
+func (w *projector) admit(b *batch, slot *wait.Slot) (contain.Batch, error) {
+	recovery := w.f.shard.Recovery
 	if len(b.items) == 0 || !w.inherited(b.items[0]) || !recovery.Enabled() {
 		return contain.Batch{}, nil
 	}
@@ -66,6 +66,6 @@ func (w *projector) workID(unit string, r *durablepb.RecordName) contain.WorkID 
 // forgive lets the failing record, which may be nil, run again although it has crashed its process.
 func (w *projector) forgive(failing *recordError) {
 	if failing != nil {
-		w.f.recovery.Forgive(w.workID("record", failing.record))
+		w.f.shard.Recovery.Forgive(w.workID("record", failing.record))
 	}
 }
