@@ -4,8 +4,8 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/mailbox"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const (
@@ -56,7 +56,7 @@ func (c *core) warnOfDrops() {
 	if _, warned := c.sys.dropping.LoadOrStore(c, nil); !warned {
 		c.sys.throttled.Warn("actor mailbox drops messages", append(c.mailboxAttrs(),
 			"remedy", "unless you intend to shed load, slow the senders down, raise the bound of the mailbox, or give the process more memory if it is near its limit")...)
-		time.AfterFunc(throttle.Window, func() { c.sys.dropping.Delete(c) })
+		time.AfterFunc(proclimit.Window, func() { c.sys.dropping.Delete(c) })
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // These errors report why a delivery, an ask or a spawn failed. Use errors.Is on the errors of Ask,
@@ -85,7 +85,7 @@ type AskError struct {
 }
 
 // Error implements error.
-func (e *AskError) Error() string { return throttle.Shorten(fmt.Sprintf("ask %s: %v", e.Ref, e.Err)) }
+func (e *AskError) Error() string { return proclimit.Shorten(fmt.Sprintf("ask %s: %v", e.Ref, e.Err)) }
 
 // Unwrap returns Err.
 func (e *AskError) Unwrap() error { return e.Err }
@@ -132,7 +132,7 @@ type SpawnError struct {
 
 // Error implements error.
 func (e *SpawnError) Error() string {
-	return throttle.Shorten(fmt.Sprintf("spawn %q: %v", e.Name, e.Err))
+	return proclimit.Shorten(fmt.Sprintf("spawn %q: %v", e.Name, e.Err))
 }
 
 // Unwrap returns Err.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 //go:noinline
@@ -82,7 +82,7 @@ func TestFailuresOfManyActorsAreLimitedAndHideNoPanic(t *testing.T) {
 		}
 		synctest.Wait()
 		spawn(t, sys, "last", fragile).Tell(func() error { secondBug(); return nil })
-		for text, want := range map[string]int{"sold out": 2 * throttle.Burst, "firstBug": throttle.Burst, "secondBug": 1} {
+		for text, want := range map[string]int{"sold out": 2 * proclimit.Burst, "firstBug": proclimit.Burst, "secondBug": 1} {
 			if got := lines(text); got != want {
 				t.Errorf("got %d lines with %q, want %d", got, text, want)
 			}
@@ -103,8 +103,8 @@ func TestPanicsWhileStoppingHaveStacksAndAreLimited(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if all, stacks := lines("actor failed while stopping"), lines("firstBug"); all != throttle.Burst || stacks != all {
-			t.Errorf("got %d lines with %d stacks, want %d of each", all, stacks, throttle.Burst)
+		if all, stacks := lines("actor failed while stopping"), lines("firstBug"); all != proclimit.Burst || stacks != all {
+			t.Errorf("got %d lines with %d stacks, want %d of each", all, stacks, proclimit.Burst)
 		}
 	})
 }

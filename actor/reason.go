@@ -9,7 +9,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor/internal/actorpb"
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // reasons maps the reasons on the wire to sentinels, in the order in which they are tried.
@@ -70,7 +70,7 @@ func (s *System) reportLostAnswer(to *pa.PID, answer any, reason error) bool {
 	if !failed {
 		f = refusal(fmt.Errorf("%w: %w", ErrAnswerLost, reason))
 	}
-	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: throttle.Shorten(f.Code), Text: throttle.Shorten(f.Text)}
+	short := &actorpb.Failure{Reason: f.Reason, Answered: f.Answered, Code: proclimit.Shorten(f.Code), Text: proclimit.Shorten(f.Text)}
 	if failed && short.Code == f.Code && short.Text == f.Text {
 		return false // it was tried
 	}

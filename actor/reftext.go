@@ -7,7 +7,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 const scheme = "pando://"
@@ -43,7 +43,7 @@ func (s *System) format(pid *pa.PID) string {
 		return ""
 	}
 	if pid.Address == EntityAddress && len(pid.Id) > maxText { // it names no entity, and is only reported
-		pid = pa.NewPID(EntityAddress, throttle.Shorten(pid.Id))
+		pid = pa.NewPID(EntityAddress, proclimit.Shorten(pid.Id))
 	}
 	var b strings.Builder
 	b.Grow(len(scheme) + len(s.name) + len(pid.Address) + len(pid.Id) + 4)

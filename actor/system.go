@@ -14,7 +14,6 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/mailbox"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // noHost is protoactor's address of a system that other nodes cannot reach.
@@ -121,7 +120,7 @@ func newSystem(ps *pa.ActorSystem, cfg Config, owned bool) (*System, error) {
 
 		defaults:   &spawnConfig{supervisor: Backoff{}},
 		spawnProps: terminalSpawn(),
-		throttled:  throttle.Logger(cfg.Logger),
+		throttled:  proclimit.Logger(cfg.Logger),
 		terminated: make(chan struct{}),
 	}
 	s.uid.Store(cfg.UID)

@@ -12,7 +12,7 @@ import (
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/trace"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // Pando continues traces, but never starts one. Spans follow OpenTelemetry's conventions for RPC if
@@ -131,8 +131,8 @@ func TraceError(span trace.Span, err error) {
 	}
 	var class string
 	_ = safeCall(func() error { class = errorType(err); return nil }) // the user's Unwrap may panic
-	span.SetStatus(codes.Error, throttle.Shorten(fmt.Sprint(err)))
-	span.SetAttributes(attribute.String("error.type", cmp.Or(throttle.Shorten(class), "_OTHER")))
+	span.SetStatus(codes.Error, proclimit.Shorten(fmt.Sprint(err)))
+	span.SetAttributes(attribute.String("error.type", cmp.Or(proclimit.Shorten(class), "_OTHER")))
 }
 
 func errorType(err error) string {

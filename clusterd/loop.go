@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -15,7 +16,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/remote"
-	"github.com/pando-go/pando/remote/throttle"
 	"github.com/pando-go/pando/seedjoin"
 )
 
@@ -229,7 +229,7 @@ func (n *Node) nextTick(now, clock time.Time) time.Duration {
 // logDroppedPackets logs how many control packets the full inbox dropped, once a minute at most.
 func (n *Node) logDroppedPackets(now time.Time) {
 	dropped := n.inbox.Dropped()
-	if dropped == n.dropsLogged || now.Sub(n.dropsLoggedAt) < throttle.Window {
+	if dropped == n.dropsLogged || now.Sub(n.dropsLoggedAt) < proclimit.Window {
 		return
 	}
 	n.log.Warn("control packets dropped because this node is overloaded", "packets", dropped-n.dropsLogged,

@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
@@ -26,7 +27,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
-	"github.com/pando-go/pando/remote/throttle"
 	"github.com/pando-go/pando/seedjoin"
 )
 
@@ -248,7 +248,7 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		cfg:          cfg,
 		address:      address,
 		boundAddress: bound,
-		log:          throttle.Logger(cfg.Logger).With("node", address),
+		log:          proclimit.Logger(cfg.Logger).With("node", address),
 		inbox:        newInbox(),
 		clock:        newClock(),
 		seeds:        &seedlist.Seeds{Expect: cfg.Expect, FoundAlone: cfg.FoundAlone},

@@ -15,7 +15,6 @@ import (
 	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/tcp"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Config configures a [Remote]. Zero values select defaults. Name, address and UID come from the
@@ -156,7 +155,7 @@ type Config struct {
 // setting.
 func (c Config) withDefaults() (Config, error) {
 	var faults []error
-	c.Logger = throttle.Logger(cmp.Or(c.Logger, slog.Default()))
+	c.Logger = proclimit.Logger(cmp.Or(c.Logger, slog.Default()))
 	c.versions = cmp.Or(c.versions, wire.Versions{Min: 1, Max: 1})
 	if c.Dial == nil && c.DialRemembered == nil {
 		c.DialRemembered = func(ctx context.Context, _, ip string) (net.Conn, error) { return tcp.Dial(ctx, ip) }

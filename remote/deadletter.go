@@ -10,8 +10,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // This file handles the messages of a userQueue that cannot be delivered: the queue is full, the connection
@@ -264,7 +264,7 @@ func textOf(s wire.ParsedText, names nameTable) string {
 // most. It limits its own rate, because the logger's limit is too slow to consult for each message of a flood.
 func (p *peer) warnOverflow(id string) {
 	now, due := int64(time.Since(p.r.startedAt)), p.overflowWarningDue.Load()
-	if now < due || !p.overflowWarningDue.CompareAndSwap(due, now+int64(throttle.Window)) {
+	if now < due || !p.overflowWarningDue.CompareAndSwap(due, now+int64(proclimit.Window)) {
 		return
 	}
 	fullest := slices.MaxFunc(p.users, func(a, b *userQueue) int { return cmp.Compare(a.held().total(), b.held().total()) })

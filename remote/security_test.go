@@ -20,9 +20,9 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const (
@@ -638,11 +638,11 @@ func TestRefusalsAreLoggedAtABoundedRate(t *testing.T) {
 			conn.Close()
 		}
 		lines := strings.Count(log.String(), "code=cluster")
-		if lines < 1 || lines > throttle.Burst {
-			t.Errorf("got %d lines, want 1 to %d", lines, throttle.Burst)
+		if lines < 1 || lines > proclimit.Burst {
+			t.Errorf("got %d lines, want 1 to %d", lines, proclimit.Burst)
 		}
 		synctest.Wait()
-		time.Sleep(throttle.Window)
+		time.Sleep(proclimit.Window)
 		conn := c.raw(b)
 		conn.Write(append([]byte(wire.Magic), frame(t, wire.KindHello, hello(func(h *remotepb.Hello) { h.Cluster = "x" }))...))
 		io.Copy(io.Discard, conn)

@@ -11,9 +11,9 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/remotepb"
 	"github.com/pando-go/pando/remote/internal/wire"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // These are the values of Spawned.Code.
@@ -204,7 +204,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 		if v := recover(); v != nil {
 			r.count.panics.Add(1)
 			r.log.Error("panic while starting an actor", "kind", m.Kind, "panic", v, "stack", string(debug.Stack()))
-			a = &remotepb.Spawned{Code: spawnFailure, Failure: FailurePanic, Text: throttle.Shorten(fmt.Sprint(v))}
+			a = &remotepb.Spawned{Code: spawnFailure, Failure: FailurePanic, Text: proclimit.Shorten(fmt.Sprint(v))}
 		}
 	}()
 	pid, err := r.sys.SpawnKind(m.Kind, m.ActorId, m.Name)
@@ -217,7 +217,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 		}
 	}
 	if failure, ok := errors.AsType[*actor.Failure](err); ok {
-		return &remotepb.Spawned{Code: spawnFailure, Failure: throttle.Shorten(failure.Code), Text: throttle.Shorten(failure.Text)}
+		return &remotepb.Spawned{Code: spawnFailure, Failure: proclimit.Shorten(failure.Code), Text: proclimit.Shorten(failure.Text)}
 	}
-	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: throttle.Shorten(err.Error())}
+	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: proclimit.Shorten(err.Error())}
 }

@@ -1,5 +1,6 @@
-// Package proclimit knows the limits of the process on memory and open files. It is for Pando's own packages.
-// Applications need only [FileLimit.Clients], and only for a server of their own.
+// Package proclimit keeps a process within its memory, its open files and a readable volume of logs. It is for
+// Pando's own packages. Applications need only [FileLimit.Clients], and only for a server of
+// their own.
 //
 // # Memory
 //
@@ -15,4 +16,21 @@
 //
 // A [FileLimit] divides the file descriptors of a process, so that no listener can take those that the stores,
 // the other members and the probes need.
+//
+// # Logs
+//
+// [Logger] rate-limits repeated lines, so that a log stays readable during a persistent failure.
+//
+//	log := proclimit.Logger(cfg.Logger)
+//	log.Warn("connection refused", "from", address, "code", code)
+//
+// At Warn and above, each line is logged at most once a minute, with at most [Burst] different
+// lines per message. The next line with that message counts the suppressed ones in left_out.
+// Comparison ignores the port of a net.Addr, durations, and counts such as "count" or "shards",
+// since these vary while one problem lasts. Lower levels always pass, since they record state changes.
+//
+// Long attributes are shortened; see [Shorten]. A blocked log delays callers by at most [WriteTimeout].
+//
+// There is nothing to close. A Logger may be used from several
+// goroutines, and its memory is bounded whatever is logged.
 package proclimit

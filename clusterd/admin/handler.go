@@ -17,8 +17,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // These limit the concurrent requests and streams, and the size of a request's body. Probes are exempt from
@@ -53,7 +53,7 @@ func New(node *clusterd.Node, cfg Config) (*Handler, error) {
 		return nil, err
 	}
 	h := &Handler{
-		node: node, cfg: cfg, monitor: newMonitor(node), log: throttle.Logger(node.System().Log()),
+		node: node, cfg: cfg, monitor: newMonitor(node), log: proclimit.Logger(node.System().Log()),
 		mux: http.NewServeMux(), relayMux: http.NewServeMux(),
 		typeScan: make(chan struct{}, 1),
 		inflight: make(chan struct{}, maxRequests), streams: make(chan struct{}, maxStreams),

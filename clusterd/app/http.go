@@ -17,7 +17,6 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const (
@@ -54,7 +53,7 @@ func (c *Config) listenHTTP(listen func() (net.Listener, error)) (*httpServer, e
 }
 
 func newHTTPServer(listener net.Listener, log *slog.Logger) *httpServer {
-	limited := &limitedListener{Listener: listener, limit: proclimit.Files().Clients(), log: throttle.Logger(log)}
+	limited := &limitedListener{Listener: listener, limit: proclimit.Files().Clients(), log: proclimit.Logger(log)}
 	return &httpServer{listener: limited, failed: make(chan error, 1), server: http.Server{
 		ConnState: limited.trackState, ConnContext: connContext,
 		ReadHeaderTimeout: readHeaderTimeout, ReadTimeout: readTimeout, IdleTimeout: idleTimeout,

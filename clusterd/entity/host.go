@@ -10,12 +10,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Backend stores entities. See packages embedded and postgres. It cannot be implemented outside Pando.
@@ -118,7 +118,7 @@ func (s *service) Install(n *clusterd.Node) error {
 		MaxHandlers: s.cfg.MaxHandlers, MaxQueueBytes: s.cfg.MaxQueueBytes, IgnoreMissingTypes: s.cfg.IgnoreMissingTypes,
 	}}
 	if n != nil {
-		h.log = throttle.Logger(n.System().Log())
+		h.log = proclimit.Logger(n.System().Log())
 		h.app.Development = n.Description().Meta[health.DevelopmentKey] != ""
 	}
 	if err := h.bindAll(s.handlers); err != nil {

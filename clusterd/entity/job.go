@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Job returns a handler for [Host] that runs a function on a schedule, on one node of the cluster. The
@@ -103,7 +103,7 @@ func (table jobTable) tick(c *Context[None], _ None) error {
 
 func jobDone(c *Context[None], planned time.Time, _ None, err error) error {
 	if err != nil {
-		c.current().turn.System.Log().Error("job failed", "job", c.ID, "planned", planned, "error", throttle.Shorten(err.Error()),
+		c.current().turn.System.Log().Error("job failed", "job", c.ID, "planned", planned, "error", proclimit.Shorten(err.Error()),
 			"remedy", "fix the cause; this run is not repeated, and later runs are not affected")
 	}
 	return nil

@@ -12,10 +12,10 @@ import (
 
 	"github.com/asynkron/protoactor-go/cluster"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // systemPollInterval is how often the service checks whether the program's actor system has stopped.
@@ -65,7 +65,7 @@ func (s *service) nodeConfig(cfg clusterd.Config, client bool) clusterd.Config {
 
 // Install is called by clusterd.Start.
 func (s *service) Install(n *clusterd.Node) error {
-	s.node, s.fence, s.log = n, newFence(n), throttle.Logger(n.System().Log())
+	s.node, s.fence, s.log = n, newFence(n), proclimit.Logger(n.System().Log())
 	return n.ServiceHandle().Attach(serviceName, s.fence)
 }
 

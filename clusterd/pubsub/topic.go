@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/plainjson"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
@@ -18,7 +19,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/topicname"
 	"github.com/pando-go/pando/clusterd/internal/topics"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Errors returned by this package, in addition to clusterd.ErrStopped.
@@ -241,7 +241,7 @@ func (host) Install(n *clusterd.Node) error {
 	h.ctx, h.cancel = context.WithCancel(context.Background())
 	h.initHandOvers()
 	router.SetSubscriptions(h.sys, &h.entities)
-	h.fanOut = newFanOut(h, throttle.Logger(h.sys.Log()))
+	h.fanOut = newFanOut(h, proclimit.Logger(h.sys.Log()))
 	if h.watcher, err = actor.Spawn(h.sys, "", func() actor.Behavior[any] { return newWatcher(h) }); err != nil {
 		return fmt.Errorf("pubsub: %w", err)
 	}

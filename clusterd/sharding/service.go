@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -17,7 +18,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // service drives the machine that has a node's tokens, for all its kinds, and
@@ -60,7 +60,7 @@ const routerKey = "sharding.routes"
 
 // newService creates the service and registers its router. It runs before traffic.
 func newService(n node) (*service, error) {
-	s := &service{node: n, log: throttle.Logger(n.System().Log())}
+	s := &service{node: n, log: proclimit.Logger(n.System().Log())}
 	s.closed.node = n
 	s.roles = map[string]string{}
 	s.underused.Store(new([]placement.Underuse))

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/engine"
@@ -22,7 +23,6 @@ import (
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/nodeflag"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const nodeAbout = `cql node runs one node of a Cassandra-compatible database.
@@ -123,7 +123,7 @@ func (cfg *nodeConfig) run(ctx context.Context, again <-chan struct{}) error {
 	enough()
 	s := newServer(node, cfg.Name, cfg.replicas, cfg.limits, log)
 	if cfg.access.users != "" {
-		s.users = &users{file: cfg.access.users, log: throttle.Logger(log)}
+		s.users = &users{file: cfg.access.users, log: proclimit.Logger(log)}
 		s.users.reload() // the file may break before the first login
 	}
 	stop := s.serve(endpoint.TLS(listener, cfg.access.cert, cfg.access.key, log))

@@ -12,13 +12,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/remote"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // limits bounds the resources that clients may use.
@@ -97,7 +97,7 @@ type server struct {
 func newServer(node *clusterd.Node, name string, copies int, l limits, log *slog.Logger) *server {
 	s := &server{
 		name: name, copies: copies, node: node, limits: l, memory: memoryBudget{limit: int64(l.all)},
-		statements: &statementCache{limit: l.statements, byID: map[string]*list.Element{}}, log: throttle.Logger(log), clients: map[*client]struct{}{},
+		statements: &statementCache{limit: l.statements, byID: map[string]*list.Element{}}, log: proclimit.Logger(log), clients: map[*client]struct{}{},
 	}
 	s.schema = &schema{node: node, changed: func(c native.SchemaChange) { s.broadcast(c) }}
 	s.store = ringStore{node, s.schema}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store/datadir"
@@ -20,7 +21,6 @@ import (
 	"github.com/pando-go/pando/examples/kv/internal/store"
 	"github.com/pando-go/pando/examples/kv/kvpb"
 	"github.com/pando-go/pando/remote"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // server serves one node's Redis clients.
@@ -55,7 +55,7 @@ type server struct {
 }
 
 func newServer(b backend, log *slog.Logger) *server {
-	return &server{backend: b, log: throttle.Logger(log), started: time.Now(), serverCommands: newCommandIndex(), commandInfos: commandInfos(), limits: defaultLimits(), channels: newChannels()}
+	return &server{backend: b, log: proclimit.Logger(log), started: time.Now(), serverCommands: newCommandIndex(), commandInfos: commandInfos(), limits: defaultLimits(), channels: newChannels()}
 }
 
 // redirect returns MOVED or CLUSTERDOWN for a slot, or "" if this node serves it. A node without a

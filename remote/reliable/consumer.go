@@ -13,10 +13,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/reliable/internal/flow"
 	"github.com/pando-go/pando/remote/reliable/internal/reliablepb"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Handler processes a consumer's messages. It may implement actor.Starter[any], actor.Stopper[any]
@@ -292,7 +292,7 @@ func (b *consumer[M]) stayActiveWhileHolding(c *actor.Context[any]) {
 func (b *consumer[M]) logRefused(c *actor.Context[any], producer string, reason error) {
 	b.refused++
 	if b.refused&(b.refused-1) == 0 {
-		c.Log().Warn("reliable consumer rejected a message", "producer", throttle.Shorten(producer), "reason", reason, "count", b.refused)
+		c.Log().Warn("reliable consumer rejected a message", "producer", proclimit.Shorten(producer), "reason", reason, "count", b.refused)
 	}
 }
 

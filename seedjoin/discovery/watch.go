@@ -13,7 +13,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // Config configures [Watch].
@@ -74,7 +74,7 @@ func (c Config) withDefaults() (Config, error) {
 	if c.Failed == nil {
 		c.Failed = func(error) {}
 	}
-	c.Logger = throttle.Logger(cmp.Or(c.Logger, slog.Default()))
+	c.Logger = proclimit.Logger(cmp.Or(c.Logger, slog.Default()))
 	return c, nil
 }
 

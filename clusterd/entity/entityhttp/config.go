@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Config configures a handler. Only Identify is required.
@@ -76,7 +76,7 @@ func (c Config) Handler(via entity.Caller, routes ...Route) (http.Handler, error
 		pathFields:    c.PathFields,
 		ignoreUnknown: c.IgnoreUnknownFields,
 		writeError:    c.WriteError,
-		errors:        newClassifier(c.Status, throttle.Logger(via.System().Log())),
+		errors:        newClassifier(c.Status, proclimit.Logger(via.System().Log())),
 		memory:        newMemory(poolBytes()),
 		streams:       newStreamSet(cmp.Or(c.MaxStreams, 10_000), cmp.Or(c.MaxStreamsPerSubject, 100)),
 		document:      newDocument(via.System().Name(), c),

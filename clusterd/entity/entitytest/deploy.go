@@ -10,11 +10,11 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Deploy is like [Kit.Crash] without downtime, and restarts with other handlers. Use it to test a migration
@@ -64,7 +64,7 @@ func (k *Kit) start(sys *actor.System, app *typed.Application, open func(entitie
 	var once sync.Once
 	checked := make(chan struct{})
 	store, err := open(entities.Config{
-		System: sys, Log: throttle.Logger(sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true, KeyTTL: entities.DiskKeyTTL,
+		System: sys, Log: proclimit.Logger(sys.Log()), Typed: app, MaxWait: time.Minute, SteadyClock: true, KeyTTL: entities.DiskKeyTTL,
 		TypesChecked: func(bool) { once.Do(func() { close(checked) }) },
 	})
 	if err != nil {

@@ -16,10 +16,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Service is embedded by such a service.
@@ -38,7 +38,7 @@ type Service struct {
 // New returns a service that other nodes address by name.
 func New(n *clusterd.Node, name string) Service {
 	return Service{
-		Node: n, Log: throttle.Logger(n.System().Log()), Inbox: inbox.New(), Quit: make(chan struct{}), Ended: make(chan struct{}),
+		Node: n, Log: proclimit.Logger(n.System().Log()), Inbox: inbox.New(), Quit: make(chan struct{}), Ended: make(chan struct{}),
 		name: name, created: time.Now(),
 	}
 }

@@ -13,11 +13,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Usage is the flag's help text.
@@ -34,9 +34,9 @@ const JSONUsage = "log one JSON object per line"
 func Logger(w io.Writer, json bool, level *slog.LevelVar) *slog.Logger {
 	o := &slog.HandlerOptions{Level: level}
 	if json {
-		return throttle.Logger(slog.New(slog.NewJSONHandler(w, o)))
+		return proclimit.Logger(slog.New(slog.NewJSONHandler(w, o)))
 	}
-	return throttle.Logger(slog.New(slog.NewTextHandler(w, o)))
+	return proclimit.Logger(slog.New(slog.NewTextHandler(w, o)))
 }
 
 // progressInterval is how often a starting node logs that it is still loading.

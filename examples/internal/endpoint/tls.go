@@ -9,9 +9,9 @@ import (
 	"os"
 	"sync/atomic"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/remote/textfile"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // CheckTLS verifies the values of -client-tls-cert and -client-tls-key, which may both be empty.
@@ -34,7 +34,7 @@ func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
 	if cert == "" {
 		return l
 	}
-	log = throttle.Logger(log)
+	log = proclimit.Logger(log)
 	var last atomic.Pointer[tls.Certificate]
 	if pair, err := LoadPair(cert, key); err == nil { // the files may break before the first client
 		last.Store(&pair)

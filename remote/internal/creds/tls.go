@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/textfile"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Pair holds the TLS configurations for accepting and for dialing.
@@ -118,7 +118,7 @@ func namesOf(leaf *x509.Certificate) string {
 	if len(names) > 8 {
 		names, more = names[:8], ", …"
 	}
-	return throttle.Shorten(strings.Join(names, ", ") + more)
+	return proclimit.Shorten(strings.Join(names, ", ") + more)
 }
 
 // load parses the contents of the files.

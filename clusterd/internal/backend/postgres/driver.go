@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
@@ -23,7 +24,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const serviceName = "postgres"
@@ -96,7 +96,7 @@ type Driver struct {
 // Install attaches a new driver to a node. ctx applies only to this call.
 func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
-		cfg: cfg, db: db, node: n, log: throttle.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
+		cfg: cfg, db: db, node: n, log: proclimit.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
 		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(),
 	}
 	d.entityLoads, d.keyLoads, d.itemLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys), newLoader(d, db.LoadItems)

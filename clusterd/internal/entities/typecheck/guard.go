@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Guard checks the values that one node or client reads. It is safe for concurrent use.
@@ -50,7 +50,7 @@ const (
 func Of(sys *actor.System) *Guard {
 	return inbox.Shared(sys.Proto(), "$entity.fields", func() *Guard {
 		return &Guard{
-			sys: sys, log: throttle.Logger(sys.Log()), conflict: make(chan string, 1),
+			sys: sys, log: proclimit.Logger(sys.Log()), conflict: make(chan string, 1),
 			judgments: map[question]judgment{}, catalogs: map[string]shape.Catalog{},
 		}
 	})

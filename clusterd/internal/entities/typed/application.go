@@ -10,11 +10,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // Application is the typed kinds of one node, with their handlers. entity.Config describes the limits.
@@ -220,7 +220,7 @@ func OK(result []byte) *durablepb.Outcome {
 
 // Errorf returns an unsuccessful outcome. Its text is cut to a size and form that can be stored.
 func Errorf(status durablepb.Outcome_Status, format string, args ...any) *durablepb.Outcome {
-	text := throttle.Shorten(fmt.Sprintf(format, args...))
+	text := proclimit.Shorten(fmt.Sprintf(format, args...))
 	return &durablepb.Outcome{Status: status, Text: strings.ReplaceAll(text, "\x00", "\uFFFD")}
 }
 

@@ -11,6 +11,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/health"
@@ -18,7 +19,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 const (
@@ -81,7 +81,7 @@ func NewTokens(cfg TokensConfig) (*Tokens, error) {
 		return nil, errors.New("sharding: installed twice in this actor system")
 	}
 	t := &Tokens{
-		Router: r, cfg: cfg, startedAt: time.Now(), log: throttle.Logger(r.sys.Log()),
+		Router: r, cfg: cfg, startedAt: time.Now(), log: proclimit.Logger(r.sys.Log()),
 		kinds: map[string]*kind{}, allStopped: make(chan struct{}, 1),
 	}
 	t.watchdog.shed = map[string]Shed{}

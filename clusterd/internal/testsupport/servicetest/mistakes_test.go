@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 var errSoldOut = errors.New("sold out")
@@ -72,8 +72,8 @@ func TestFailuresOfManyEntitiesObeyTheLimitsOfTheLog(t *testing.T) {
 			sharding.Ref(k.Node(1), carelessKind, fmt.Sprint(i)).Tell("return an error")
 		}
 		time.Sleep(time.Second)
-		if got := len(log.with("actor failed")); got != 2*throttle.Burst {
-			k.T.Errorf("got %d lines, want %d from each node", got, throttle.Burst)
+		if got := len(log.with("actor failed")); got != 2*proclimit.Burst {
+			k.T.Errorf("got %d lines, want %d from each node", got, proclimit.Burst)
 		}
 	})
 }

@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/sharding"
-	"github.com/pando-go/pando/remote/throttle"
 )
 
 // warnings collects what nodes log at Warn and above.
@@ -179,8 +179,8 @@ func TestFailedSnapshotsObeyTheLimitsOfTheLog(t *testing.T) {
 			mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "cycle")
 		}
 		closeNode(k, 1)
-		if each, sum := log.with("entity moved without its state"), log.with("count=100"); len(each) != throttle.Burst || len(sum) != 1 {
-			k.T.Errorf("got %d lines for single entities and %d with their count, want %d and 1", len(each), len(sum), throttle.Burst)
+		if each, sum := log.with("entity moved without its state"), log.with("count=100"); len(each) != proclimit.Burst || len(sum) != 1 {
+			k.T.Errorf("got %d lines for single entities and %d with their count, want %d and 1", len(each), len(sum), proclimit.Burst)
 		}
 	})
 }

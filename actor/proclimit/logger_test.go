@@ -1,4 +1,4 @@
-package throttle_test
+package proclimit_test
 
 import (
 	"errors"
@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // logged runs f in virtual time and returns the lines that it leaves in a log.
@@ -18,7 +18,7 @@ func logged(t *testing.T, f func(log *slog.Logger)) []string {
 	t.Helper()
 	var b strings.Builder
 	synctest.Test(t, func(*testing.T) {
-		f(throttle.Logger(slog.New(slog.NewTextHandler(&b, &slog.HandlerOptions{
+		f(proclimit.Logger(slog.New(slog.NewTextHandler(&b, &slog.HandlerOptions{
 			ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 				if a.Key == slog.TimeKey {
 					return slog.Attr{}
@@ -87,7 +87,7 @@ func TestDifferentLines(t *testing.T) {
 		}
 		return n
 	}
-	for text, want := range map[string]int{"code=cluster": throttle.Burst, "code=version": 1, "msg=other": 3, "member changed": 2} {
+	for text, want := range map[string]int{"code=cluster": proclimit.Burst, "code=version": 1, "msg=other": 3, "member changed": 2} {
 		if n := count(text); n != want {
 			t.Errorf("%s: got %d lines, want %d", text, n, want)
 		}
@@ -113,7 +113,7 @@ func TestLoggerRecoversAfterFlood(t *testing.T) {
 		for i := range 10_000 {
 			log.Warn("refused", "code", i)
 		}
-		time.Sleep(throttle.Window)
+		time.Sleep(proclimit.Window)
 		for i := range 100 {
 			log.Warn(fmt.Sprint("trouble ", i))
 		}
@@ -130,8 +130,8 @@ func TestLoggerRecoversAfterFlood(t *testing.T) {
 }
 
 func TestNothingIsWrappedTwice(t *testing.T) {
-	log := throttle.Logger(slog.Default())
-	if again := throttle.Logger(log); again != log {
+	log := proclimit.Logger(slog.Default())
+	if again := proclimit.Logger(log); again != log {
 		t.Error("a logger that keeps back repetitions was given another")
 	}
 }
@@ -148,12 +148,12 @@ func (p pipe) Write(b []byte) (int, error) {
 func TestBlockedLogDoesNotBlockCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := make(pipe)
-		log := throttle.Logger(slog.New(slog.NewTextHandler(p, nil)))
+		log := proclimit.Logger(slog.New(slog.NewTextHandler(p, nil)))
 		begun := time.Now()
 		for i := range 2000 {
 			log.With("i", i).Info("member changed")
 		}
-		if took := time.Since(begun); took > throttle.WriteTimeout {
+		if took := time.Since(begun); took > proclimit.WriteTimeout {
 			t.Errorf("it took %v", took)
 		}
 		last := ""
@@ -176,7 +176,7 @@ func TestBlockedLogDoesNotBlockCallers(t *testing.T) {
 func TestVaryingMeasurementIsTheSameLine(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var out strings.Builder
-		log := throttle.Logger(slog.New(slog.NewTextHandler(&out, nil)))
+		log := proclimit.Logger(slog.New(slog.NewTextHandler(&out, nil)))
 		for i := range 10 {
 			log.Warn("no primary", "shards", i)
 			log.Warn("late", "by", time.Duration(i))

@@ -1,19 +1,4 @@
-// Package throttle is support code for Pando's own logging; applications do not need it. It
-// rate-limits repeated lines, so that a log stays readable during a persistent failure.
-//
-//	log := throttle.Logger(cfg.Logger)
-//	log.Warn("connection refused", "from", address, "code", code)
-//
-// At Warn and above, each line is logged at most once a minute, with at most [Burst] different
-// lines per message. The next line with that message counts the suppressed ones in left_out.
-// Comparison ignores the port of a net.Addr, durations, and counts such as "count" or "shards",
-// since these vary while one problem lasts. Lower levels always pass, since they record state changes.
-//
-// Long attributes are shortened; see [Shorten]. A blocked log delays callers by at most [WriteTimeout].
-//
-// There is nothing to close. A Logger may be used from several
-// goroutines, and its memory is bounded whatever is logged.
-package throttle
+package proclimit
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package throttle_test
+package proclimit_test
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 	"testing"
 	"unicode/utf8"
 
-	"github.com/pando-go/pando/remote/throttle"
+	"github.com/pando-go/pando/actor/proclimit"
 )
 
 func TestLongAttributesAreShortened(t *testing.T) {
@@ -31,7 +31,7 @@ func TestLongAttributesAreShortened(t *testing.T) {
 func TestShorten(t *testing.T) {
 	for n := range 3000 {
 		text := "x" + strings.Repeat("é", n)
-		if got := throttle.Shorten(text); !utf8.ValidString(got) || len(got) > 2100 || (got == text) != (len(text) <= 2048) {
+		if got := proclimit.Shorten(text); !utf8.ValidString(got) || len(got) > 2100 || (got == text) != (len(text) <= 2048) {
 			t.Fatalf("%d bytes became %q", len(text), got)
 		}
 	}
