@@ -20,11 +20,11 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/discovery"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config configures a node. Name, Listen and one of Seeds, Discovery or FoundAlone are required.

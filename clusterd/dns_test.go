@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/remote/memnet"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // pods runs nodes that advertise names, each with its own DNS cache.

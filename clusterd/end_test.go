@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/lease"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestLeaveAfterTheEnd: a deferred Leave often has a context that has ended by then.

@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // eventLimit is how many events may be queued for one subscriber. A subscriber that falls further

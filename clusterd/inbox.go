@@ -1,9 +1,9 @@
 package clusterd
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // packetLimit is how many received control packets may wait for the loop.

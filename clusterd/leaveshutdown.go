@@ -5,10 +5,10 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // In a cluster shutdown nothing moves, so a node that stopped its actors as soon as they were idle would miss what

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // An in-memory entity is stranded if its node leaves and no other host takes over. It may save its state

@@ -12,9 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // lines is a log that may be read while it is written.

@@ -9,7 +9,6 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
@@ -17,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // stopTimeout bounds how long services, actors and connections may take to

@@ -20,7 +20,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
@@ -28,6 +27,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // The membership types of package engine.

@@ -13,10 +13,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/remote/memnet"
 	"github.com/pando-go/pando/seedjoin/discovery"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // cluster is some nodes of a test over one network in memory. Its methods run

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // KeepsData declares that a service holds data on this node, on disk or in memory, that the cluster

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // maxAddressChecks bounds the pending address checks; the oldest is evicted.

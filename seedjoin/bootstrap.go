@@ -5,8 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // promise binds a vote to one candidate for a while (rule S2).
@@ -63,7 +62,7 @@ func (m *Machine) updatePromise(from member.Node, p Probe) {
 	switch {
 	case m.isCandidate() && member.CompareAddress(from.Address, m.cfg.Self.Address) >= 0:
 		return
-	case m.without(rules.S2Promise):
+	case m.cfg.Without.S2Promise:
 		return
 	case m.promise.active(m.now) && !m.promise.renewableBy(from, p.Stamp):
 		return
@@ -188,7 +187,7 @@ func (m *Machine) votesSufficeAt() time.Time {
 		return m.candidateSince
 	case votes == total && !slices.ContainsFunc(m.contacts[:m.numSeeds], func(c *contact) bool { return c.reply == replyOtherData }):
 		return m.candidateSince.Add(m.inviteWait() + m.stalled)
-	case 2*votes > total, m.cfg.FoundAlone, m.without(rules.S1Silence):
+	case 2*votes > total, m.cfg.FoundAlone, m.cfg.Without.S1Silence:
 		return m.candidateSince.Add(m.cfg.Found + m.stalled)
 	}
 	return time.Time{}

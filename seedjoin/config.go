@@ -8,8 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // MaxSeeds is the maximum number of seeds. Every process probes every seed, so a long list adds
@@ -74,11 +73,15 @@ type Config struct {
 	// version that this build supports.
 	Versions Versions
 	// Without lists disabled protocol rules. Only the simulator sets it.
-	Without rules.Set
+	Without DisabledRules
 	// Views provides engine state that [Standing] does not include. If nil, a quorum is taken to
 	// need at least half of the voters, and no view is undecided.
 	Views Views
 }
+
+// DisabledRules says which rules of protocol.md are disabled. The simulator disables one at a time, to show
+// that its invariants detect a missing rule.
+type DisabledRules struct{ S1Silence, S2Promise, S3Invite, S4Names, S5Void bool }
 
 // Views gives access to the newest decided view and a later acknowledged one, which others may know
 // to be decided. The machine calls it from its own methods, while it is a member.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // MaxContacts is the maximum length of [Config.Contacts].

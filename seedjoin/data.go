@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Stores identifies the data of a cluster or a process. It has a pair for each service that keeps

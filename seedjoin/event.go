@@ -3,7 +3,7 @@ package seedjoin
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Input is one of *Message, SetStanding, SendFailed, Connected, Denied, Seeds, SetStores and Dissolve.

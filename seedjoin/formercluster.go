@@ -3,7 +3,7 @@ package seedjoin
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Former describes the cluster that removed the previous incarnation of this process. The removal

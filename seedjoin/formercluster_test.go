@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // removedFrom makes a process one that the cluster of these addresses removed.

@@ -4,8 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // inviteSeeds contacts each configured seed that no member holds (rule S3).
@@ -44,7 +43,7 @@ func (m *Machine) probeForeignSeed(c *contact) {
 // seeds restart at once the cluster loses as many voters, and a short lapse of the lease must not
 // let a seed form a second cluster.
 func (m *Machine) mayInvite() bool {
-	return (m.mayAdmit() || m.paused() && !m.without(rules.S4Names)) && !m.without(rules.S3Invite)
+	return (m.mayAdmit() || m.paused() && !m.cfg.Without.S4Names) && !m.cfg.Without.S3Invite
 }
 
 // paused reports whether this is a member, past joining, whose lease is gone.

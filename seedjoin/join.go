@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // maxJoinTries is how often a member is asked for admission before another is.

@@ -5,8 +5,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // leaseLoss is what a member without a lease learns by probing the addresses of its last view (rule
@@ -138,7 +137,7 @@ func (m *Machine) isVoter(n member.Node) bool {
 // be no quorum: a minority with the referee or the oldest may act behind a cut, and so may the
 // majority of a smaller next view.
 func (m *Machine) checkClusterLost() {
-	if m.leaseLoss.clusterLost || m.peerHasLease() || m.without(rules.S5Void) {
+	if m.leaseLoss.clusterLost || m.peerHasLease() || m.cfg.Without.S5Void {
 		return
 	}
 	gone, all := 0, m.standing.Voters.Len()

@@ -4,8 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Machine runs the bootstrap protocol for one process. The package documentation describes how to
@@ -347,9 +346,6 @@ func (m *Machine) nextStamp() Stamp {
 
 // elapsed returns the time on this machine's own clock without using up a stamp.
 func (m *Machine) elapsed() Stamp { return max(m.lastStamp, m.now.Sub(m.startedAt)) }
-
-// without reports whether the simulator has taken a rule out.
-func (m *Machine) without(r rules.Rule) bool { return m.cfg.Without.Has(r) }
 
 // jitter spreads d by a tenth either way, so that processes started together
 // do not ask together for ever.

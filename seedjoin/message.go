@@ -3,7 +3,7 @@ package seedjoin
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Message is sent from one machine to another. The machine sets From and To. A To.UID of 0

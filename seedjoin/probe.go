@@ -3,8 +3,7 @@ package seedjoin
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
-	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // probeInterval is the time between two rounds of probes: short enough that a candidate's votes are
@@ -57,7 +56,7 @@ func (m *Machine) sendAnswer(from member.Node, asked string, stamp Stamp) {
 	a := Answer{Asked: asked, Stamp: stamp, Stores: m.stores}
 	c := m.referral(from)
 	switch {
-	case !m.seeking() && !m.standing.Lease && m.without(rules.S4Names):
+	case !m.seeking() && !m.standing.Lease && m.cfg.Without.S4Names:
 		a.State = None
 	case !m.seeking():
 		a.State, a.Identity, a.View, a.Lease = Member, m.cluster, m.standing.View, m.standing.Lease

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Where a cluster has lost its quorum because members restarted, the others may go on

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Setting is one configuration key. The admitting member compares its value with the joiner's. The

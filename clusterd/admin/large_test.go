@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A hundred members that do not answer are no reason of a hundred addresses.

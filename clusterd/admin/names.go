@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 const (

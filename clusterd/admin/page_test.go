@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A browser gets the page, which loads nothing but what is served here.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file derives the list of problems from an Overview. It is applied to the reports of all members

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Explanation is the response to GET /why.

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/development"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 	"github.com/pando-go/pando/clusterd/store/datadir"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 const accessFileName = "pando-dev.json"

@@ -15,8 +15,8 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 const (

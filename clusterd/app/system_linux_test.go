@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // One program carries a counter through all steps, and must neither lose nor repeat an increment.

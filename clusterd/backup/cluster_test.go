@@ -24,7 +24,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/clusterd/store/pebblestore"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 var settings = replicated.NewMap[int]("settings")

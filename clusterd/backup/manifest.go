@@ -16,7 +16,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
 	"github.com/pando-go/pando/clusterd/store/datadir"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // The files of a cluster backup.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/pebblestore"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Options configures [Cluster.Restore] and [Set.Restore]. The zero value is valid.

@@ -18,13 +18,13 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
 	"github.com/pando-go/pando/clusterd/internal/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/logfilter"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // ErrNoGateway is returned when no node responds. The nodes may be down or unreachable, lack a

@@ -13,11 +13,11 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // prefix begins the ids by which clients talk to their gateway:

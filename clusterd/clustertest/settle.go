@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // pollInterval is how often a condition is checked, in virtual time.

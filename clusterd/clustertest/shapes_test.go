@@ -18,10 +18,10 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/lease"
 	"github.com/pando-go/pando/seedjoin/discovery"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var (

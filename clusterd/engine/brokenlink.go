@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/brokenlink"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // brokenLinks returns the broken links. It collects them on demand, which happens at each heartbeat

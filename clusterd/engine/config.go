@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config describes one engine. Self and Rand are required; other zero values

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/roster"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // describe changes this node's Info. The version in its record orders the changes, so they may

@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/peers"
 	"github.com/pando-go/pando/clusterd/engine/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Engine is the membership core of one node: a function of its state, the

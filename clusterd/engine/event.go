@@ -3,7 +3,7 @@ package engine
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Event is one change, in local order. It is a [MemberChanged], [InfoChanged],

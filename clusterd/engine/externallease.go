@@ -4,8 +4,8 @@ import (
 	"math"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Claim is a request to acquire, renew or release the external lease: see [downing.Leased]. The

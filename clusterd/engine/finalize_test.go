@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // speaking has the nodes of these names speak version 4 of the protocol, and all others version 5.

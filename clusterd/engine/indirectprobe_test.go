@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // row returns whom a node suspects, and whom it reaches only by way of others.

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // Input is a *[Message] from a peer, or one of the commands
 // [Bootstrap], [Expect], [Admit], [Replace], [SyncWith], [Abandon],

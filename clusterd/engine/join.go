@@ -5,7 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // formCluster makes this node the first member: the only member, Up, and view 1 is decided and

@@ -3,7 +3,7 @@ package engine
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // leave tells everybody that this node wants to leave. The view makes it

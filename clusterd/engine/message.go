@@ -1,8 +1,8 @@
 package engine
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Message goes from one engine to another. It is immutable once handed over:

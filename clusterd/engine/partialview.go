@@ -3,8 +3,8 @@ package engine
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A view of ten thousand members is more than a message may hold. It is sent in pages then, to a

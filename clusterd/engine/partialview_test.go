@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // largeView is a view of n members and a third as many tombstones.

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/roster"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // published holds the state that the caller sees, and the events that wait for it. The member list

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // follow is what a subscriber holds who got the empty snapshot and then every

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A cluster can lose its quorum though no link is cut: of two members the older one

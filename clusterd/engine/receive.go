@@ -4,8 +4,8 @@ import (
 	"cmp"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/peers"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // dispatch passes an input to its handler.

@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file handles incoming gossip. Package gossiper sends it.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // c is removed while it is cut off. The one that it can reach afterwards came

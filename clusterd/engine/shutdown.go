@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // A full-cluster shutdown is requested by a fact and decided by a view. Once that view is active
 // nobody is let in and nothing is taken over; each node stops what it hosts and leaves, and the

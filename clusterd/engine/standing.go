@@ -4,7 +4,7 @@ import (
 	"iter"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Standing returns what the join machine needs to know.

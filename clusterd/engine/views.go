@@ -5,8 +5,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/internal/consensus"
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file applies the views that package consensus decides.

@@ -1,6 +1,6 @@
 package engine
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // markWeaklyUp marks joiners that could become Up but have waited long for a view. Either an
 // unreachable member keeps the last view from becoming active, or this side of a partition has no

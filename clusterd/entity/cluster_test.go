@@ -15,7 +15,6 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/pubsub"
@@ -23,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var news = pubsub.NewTopic[string]("news")

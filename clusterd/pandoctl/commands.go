@@ -11,7 +11,7 @@ import (
 	"os"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // post returns a command that POSTs its arguments to path and prints the effect.

@@ -16,12 +16,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/lease"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // fault is a row of TestFaultsAndRemedies.

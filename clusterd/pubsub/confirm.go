@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // degradedWait is how long a hand-over gives the other members to learn of a row while one does not respond.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A member with one of these keys in its metadata has the setting Existing, of this package or of package durable.

@@ -8,9 +8,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Always keeps the entities with the given ids running. Each is started on one node without waiting

@@ -14,9 +14,9 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/remote/memnet"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // world is some nodes over a network in memory, whose membership the test

@@ -8,10 +8,10 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // serviceName is the name under which the services of all nodes find each other.

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // nodeWithMembers is a node whose view has the given members.

@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var newsNodes = flag.Int("news", 60, "how many nodes TestNewsThatTheTreeLost has")

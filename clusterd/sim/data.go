@@ -3,9 +3,9 @@ package sim
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A node may have data on its disk, which outlives its process. A node without data receives its cluster's,

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var errRefused = errors.New("fake: refused")

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // pick returns the nodes that were named, all if none were.

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var cluster = member.Identity{Cluster: member.ClusterID{1}}

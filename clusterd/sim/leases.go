@@ -7,8 +7,8 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // The two lease invariants are checked from the viewpoint of a process, which compares its lease with its

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestBrokenLinksTable plays every cell of the table of broken links in

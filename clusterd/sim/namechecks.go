@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // maxFormDelay is how long a seed that completes handshakes without answering delays forming.

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Sight is one observation for [Config.Seen]: a node's new snapshot, or an action of the simulator.

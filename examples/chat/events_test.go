@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file reads the events as the page does.

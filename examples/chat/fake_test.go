@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // fakeCluster is a node as the page sees it. Events are what is sent.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 const pollEvery = 100 * time.Millisecond // between requests for /members

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestFlags(t *testing.T) {

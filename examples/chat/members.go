@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // metaHTTP is the key of a member's HTTP address in its metadata.

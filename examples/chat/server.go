@@ -12,8 +12,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/chat/chatpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // errLeaving ends every connection when the node leaves; clients go to another one.

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/chat/chatpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func testServer(c cluster) *server {

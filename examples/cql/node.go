@@ -18,11 +18,11 @@ import (
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store/datadir"
-	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/nodeflag"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 const nodeAbout = `cql node runs one node of a Cassandra-compatible database.

@@ -15,10 +15,10 @@ import (
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // limits bounds the resources that clients may use.

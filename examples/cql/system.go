@@ -10,10 +10,10 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/cql/internal/native"
 	"github.com/pando-go/pando/examples/cql/internal/syntax"
 	"github.com/pando-go/pando/examples/cql/internal/value"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file has the tables from which clients learn of the nodes and the schema.

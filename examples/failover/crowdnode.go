@@ -18,8 +18,8 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/internal/cputime"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // crowdNode is one node of a crowd.

@@ -17,9 +17,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // setup configures a node process.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/internal/proctest"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestSystemClustersStayApart starts two clusters of one name, then a node with a seed

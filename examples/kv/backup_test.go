@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/store/datadir"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // backupIn makes a folder with a file such as kv backup writes.

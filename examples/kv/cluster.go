@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/examples/kv/internal/store"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file implements CLUSTER. Its output comes from the table, which reflects the actual

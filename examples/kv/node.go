@@ -27,7 +27,6 @@ import (
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/wholefile"
 	"github.com/pando-go/pando/examples/internal/adminflag"
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
@@ -36,6 +35,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/seedflag"
 	"github.com/pando-go/pando/examples/internal/version"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 const nodeAbout = `kv node runs one node of the key-value server.

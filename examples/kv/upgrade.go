@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // upgradeFinalizer returns a function that ends a rolling upgrade. Unlike Node.FinalizeUpgrade it

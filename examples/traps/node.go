@@ -13,8 +13,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // setup configures a node process.

@@ -10,7 +10,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // FileQueue is a file-backed [Queue] for one producer. It survives a crash or power failure: each

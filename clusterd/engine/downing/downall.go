@@ -1,6 +1,6 @@
 package downing
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // DownAll needs all voters for a decision, so the loss of one stops the cluster. It suits programs
 // that prefer a restart by an external supervisor to guessing which side should survive.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Leased is a [Strategy] in which an external lease decides. The side whose leader holds it

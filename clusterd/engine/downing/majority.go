@@ -1,6 +1,6 @@
 package downing
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // KeepMajority is the default strategy. It keeps the side with more than half of the voters, or
 // with exactly half including the oldest. In a cluster of two the older member survives, so losing

@@ -1,6 +1,6 @@
 package downing
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // KeepOldest keeps the side with the oldest voter, however small that side is, so the singletons on
 // that voter need not move. If the oldest voter is isolated from all others, the others survive

@@ -1,6 +1,6 @@
 package downing
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // KeepReferee keeps the side that can reach a designated node, such as a node at a third site that
 // both halves of a data center can reach. It suits clusters of two. While the referee is not a

@@ -3,7 +3,7 @@ package downing
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // StaticQuorum keeps the side that has at least Size voters. It suits a

@@ -1,6 +1,6 @@
 package downing
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // Strategy is a quorum system over the voters of a view. All nodes of a
 // cluster must have the same one. Implementations are values that any

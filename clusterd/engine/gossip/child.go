@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // child is a node that was handed a share and has not finished it.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // MaxFacts is the default for the approximate bytes of facts in one message. The 8-byte hashes in a

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // fact is what a fact set holds: one for each address.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestFactSet checks against a map, which is sorted each time: facts come one by

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func nodes(n int) []member.Node {

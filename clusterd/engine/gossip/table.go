@@ -3,8 +3,8 @@ package gossip
 import (
 	"iter"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Buckets is the number of hash buckets that are compared when two digests differ. One difference

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Tree broadcasts a payload (load) to an audience without duplicates. A node splits the nodes that

@@ -3,7 +3,7 @@ package message
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestCheck(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Body is what a message says: one of *Heartbeat, *Digest, *Request, *Delta,

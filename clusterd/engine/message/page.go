@@ -3,7 +3,7 @@ package message
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Page is a part of a view. Entries are numbered consecutively, members before tombstones.

@@ -3,7 +3,7 @@ package reach
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // maxNeeded is how many suspecting members make a member unreachable, however many others are

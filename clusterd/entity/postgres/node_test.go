@@ -15,7 +15,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/harness"
@@ -23,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 var defaultTiming = flag.Bool("default-timing", false, "run the tests of pods with the default timing and lease, to measure how long healing takes")

@@ -6,8 +6,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/clusterd/engine/rules"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config configures the engine and the join machine of a core. Self, Rand and Join.Name are
@@ -28,12 +29,20 @@ func (c Config) parts() (engine.Config, seedjoin.Config) {
 	v := cmp.Or(j.Versions, seedjoin.Versions{Min: member.MinProtocol, Max: member.Protocol})
 	e.Info.Protocol, e.Info.Finalized = v.Max, v.Min
 	t := cmp.Or(e.Timing, engine.Lan())
-	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, e.Without, v
+	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, disabledJoinRules(e.Without), v
 	j.Found, j.Retry, j.GiveUp = t.Found, t.Retry, t.GiveUp
 	j.Contacts, j.Shun, j.Former = c.Former.Contacts, c.Former.Shun, c.Former.Cluster
 	_, j.Leased = e.Downing.(downing.Leased)
 	e.Rand, j.Rand = splitRand(c.Rand), splitRand(c.Rand)
 	return e, j
+}
+
+// disabledJoinRules returns those rules of s that belong to the join machine.
+func disabledJoinRules(s rules.Set) seedjoin.DisabledRules {
+	return seedjoin.DisabledRules{
+		S1Silence: s.Has(rules.S1Silence), S2Promise: s.Has(rules.S2Promise), S3Invite: s.Has(rules.S3Invite),
+		S4Names: s.Has(rules.S4Names), S5Void: s.Has(rules.S5Void),
+	}
 }
 
 // splitRand draws a generator from another, so that one part's draws do not shift

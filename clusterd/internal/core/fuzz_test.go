@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // FuzzStep feeds a first member, and a process that seeks, whatever the wire's

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/seedjoin"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Input is one of *[Packet], [SendFailed] and [SetStores], or a command for one of the two

@@ -3,7 +3,7 @@ package core
 import (
 	"context"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Loader is an attached service whose data a node needs before it is ready or runs entities.

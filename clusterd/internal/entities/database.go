@@ -3,8 +3,8 @@ package entities
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Database is implemented by a [Backend] that keeps its shards in an external database. It serves only typed

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // join is the state of a member that copies the tables from a peer. Until it has them, it buffers its

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // atMost writes a key at Most, or reads it.

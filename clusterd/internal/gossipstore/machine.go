@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/rtt"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config describes a [Machine].

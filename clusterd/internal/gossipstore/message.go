@@ -1,8 +1,8 @@
 package gossipstore
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // batchID identifies a batch that a member has sent down its broadcast tree.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestWakeWhileTheClockStands: after a time from a member that is a little ahead, the clock

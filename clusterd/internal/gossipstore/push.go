@@ -9,8 +9,8 @@ import (
 	"github.com/tidwall/btree"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // push is the state for broadcasting this node's changes down a tree. A change is sent immediately or, if a

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestCopyBehindARefusedRow: an answer is full after a row that the new member refuses, since

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/swarm"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // world plays some processes, the network between them and the views of their cluster,

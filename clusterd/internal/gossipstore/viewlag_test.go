@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestOwnedRowWaitsForViewWithItsOwner: a member gets a new member's row through a relay, before it has the

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Seeds holds a node's current seeds, whether listed or discovered. It is safe for concurrent use.

@@ -6,8 +6,8 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Nearly all packets of an idle cluster are heartbeats. Through the tables of fields.go they would

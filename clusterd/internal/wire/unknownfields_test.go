@@ -9,9 +9,9 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 	"github.com/pando-go/pando/clusterd/internal/wire/wirepb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestLaterFieldsAreSkipped: a packet of each body means the same with fields that a

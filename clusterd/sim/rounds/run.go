@@ -2,7 +2,7 @@ package rounds
 
 import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Run spreads one piece of news. The same seed and number give the same run.

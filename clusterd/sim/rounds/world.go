@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // world tracks which nodes are alive and informed, and counts messages.

@@ -16,7 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/store/pebblestore"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // conversionDir is the subdirectory of a bbolt store in which its Pebble replacement is built.

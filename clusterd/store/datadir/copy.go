@@ -13,7 +13,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // digest is a hash of all keys and values of a store.

@@ -33,7 +33,7 @@ import (
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/clusterd/store/pebblestore"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Store is an open store.

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Relocate moves the directory of a stopped node to a new or empty directory, typically on another

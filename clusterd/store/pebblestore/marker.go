@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 
 	"github.com/pando-go/pando/clusterd/store/internal/storedir"
-	"github.com/pando-go/pando/clusterd/wholefile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 const (

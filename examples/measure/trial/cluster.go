@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/examples/internal/launcher"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Cluster is a few node processes and, in this process, a proxy node for the clients.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Links are the broken links that a node knows of, sorted. They are immutable.

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func node(name string) member.Node { return member.Node{Address: name + ":1", UID: 1} }

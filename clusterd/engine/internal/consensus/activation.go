@@ -1,9 +1,9 @@
 package consensus
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // maybeActivate activates the decided view once all its Up and Leaving members know it. The

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Broadcasts travel a [gossip.Tree] over their audience: the leader hands shares of

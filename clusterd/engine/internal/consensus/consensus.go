@@ -11,9 +11,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
 	"github.com/pando-go/pando/clusterd/engine/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config describes one node's part in the consensus.

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // removing returns a view with the members of the letters, which removes others as unreachable.

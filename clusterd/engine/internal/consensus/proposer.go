@@ -5,9 +5,9 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/internal/proposal"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // What a leader does, as the proposer of Paxos: it asks for the next view (package proposal),

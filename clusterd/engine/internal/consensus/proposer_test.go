@@ -3,8 +3,8 @@ package consensus
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // withF returns the successor of firstView that admits node f. The proposer sets its term.

@@ -1,8 +1,8 @@
 package consensus
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A cluster that has lost its quorum goes on with a view that no quorum has decided, under

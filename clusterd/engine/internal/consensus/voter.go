@@ -3,9 +3,9 @@ package consensus
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // onPrepare promises to acknowledge no lower term and tells the newest view.

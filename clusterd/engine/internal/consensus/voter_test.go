@@ -3,8 +3,8 @@ package consensus
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // acceptOf proposes v, under its own term, as the successor of firstView.

@@ -3,8 +3,8 @@ package detector
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Before a node suspects another of silence it asks others to look: the silence may be that of one

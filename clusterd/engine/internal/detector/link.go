@@ -3,7 +3,7 @@ package detector
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Link is what a node knows of another by the heartbeats that the two exchange. Create it with

@@ -3,7 +3,7 @@ package externallease
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func FuzzNote(f *testing.F) {

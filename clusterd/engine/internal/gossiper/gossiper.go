@@ -7,8 +7,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/internal/detector"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config describes a gossiper. All fields are required.

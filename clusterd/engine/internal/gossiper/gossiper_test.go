@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/internal/detector"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // rig is a gossiper at rest, the first of 30 nodes, with the digests that it sent.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Monitors is how many monitor nodes a cluster has.

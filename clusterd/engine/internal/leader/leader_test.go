@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // candidates reads members such as "a b- c!" from a line: - is unreachable, ! is going, !! is

@@ -6,8 +6,8 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/internal/detector"
 	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/reach"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // What the detector, the lease and the gossiper ask of a table.

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Peer is what a node remembers of another.

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // classifyJoiners removes the joiners that are marked for removal, have left or came too late for a

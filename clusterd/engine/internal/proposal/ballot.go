@@ -3,7 +3,7 @@ package proposal
 import (
 	"maps"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Ballot is the state of a Paxos proposer under one term. The leader first learns what a quorum has

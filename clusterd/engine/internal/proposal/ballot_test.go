@@ -4,7 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestBallotsDecideOneViewPerNumber plays leaders and voters that lose most of what they say to each

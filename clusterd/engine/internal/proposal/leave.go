@@ -2,7 +2,7 @@ package proposal
 
 import (
 	"github.com/pando-go/pando/clusterd/engine/internal/roster"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // keepOrRemove copies the members of the last view, except those that are marked for removal, due

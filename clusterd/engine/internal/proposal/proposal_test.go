@@ -13,7 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/engine/internal/roster"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // stage is a leader a with what it knows.

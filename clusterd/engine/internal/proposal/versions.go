@@ -1,6 +1,6 @@
 package proposal
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // versionRange is what has to fit together in a view: the newest version of the protocol that all
 // members speak, and the newest that somebody wants finalized.

@@ -3,7 +3,7 @@ package proposal
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A member that comes and goes can ask for no vote ([member.Info.NonVoting]), as the

@@ -8,9 +8,9 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/internal/detector"
 	"github.com/pando-go/pando/clusterd/engine/internal/externallease"
 	"github.com/pando-go/pando/clusterd/engine/internal/viewchain"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/engine/message"
 	"github.com/pando-go/pando/clusterd/engine/rules"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Config describes the lease of one node.

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Roster joins a view with the facts. It is a value that sees later changes of the facts.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/engine/gossip"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // place is what the view and the facts have of one address.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Chain is the newest part of the chain. Once a node is a member, Decided and Acked are

@@ -1,6 +1,6 @@
 package viewchain
 
-import "github.com/pando-go/pando/clusterd/engine/member"
+import "github.com/pando-go/pando/seedjoin/member"
 
 // Views travel as the difference to the one before. The last one is kept: it is sent to
 // many.

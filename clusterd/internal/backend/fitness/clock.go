@@ -3,7 +3,7 @@ package fitness
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 const (

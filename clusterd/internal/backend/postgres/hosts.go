@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // hostsOf returns the hosts of a view, given those of the previous one. In a cluster shutdown, the hosts

@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func isCaller(m clusterd.Member) bool { return slices.Contains(m.Info.Meta, entities.CallerMeta) }

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestStoresThatAreGoneAreForgotten: hosts come and go, each with a store of its own. One

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/tickgrid"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file exchanges routes with the other nodes, and passes them to the router. The released messages

@@ -8,11 +8,11 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness/monitor"
 	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // ServiceName is the name under which the services of all nodes find each other.

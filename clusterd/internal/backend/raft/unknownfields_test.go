@@ -5,7 +5,6 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
@@ -13,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/unknownfields"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestLaterFieldsAreSkipped: a control packet does the same with fields that a later

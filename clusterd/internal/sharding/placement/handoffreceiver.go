@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // incomingHandOff is a hand-off to this node. It collects the parts, and then lasts until the

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // outgoingHandOff is a hand-off that has not been acknowledged: its tokens are in transit. Its slots do not

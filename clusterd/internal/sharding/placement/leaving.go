@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Hurry is an input: the leave is short of time, so longer pauses are better than lost states. Each one raises

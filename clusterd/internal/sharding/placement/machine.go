@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Errors of [Machine.Step]. The input was then without effect.

@@ -3,8 +3,8 @@ package placement
 import (
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Epoch orders the holders of one slot: the number of the view in which its

@@ -3,8 +3,8 @@ package placement
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestLastHostDropsSlotsInBatchesThatFollowItsEntities(t *testing.T) {

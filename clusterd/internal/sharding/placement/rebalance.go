@@ -3,9 +3,9 @@ package placement
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/loadbalance"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Usage is an input: the load of a kind's slots on this node in the last period. A shell with

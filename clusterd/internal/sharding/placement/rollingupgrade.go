@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // A rolling upgrade replaces the nodes one at a time with nodes of another version. Rebalancing after each

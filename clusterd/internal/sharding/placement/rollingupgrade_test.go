@@ -5,8 +5,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // rolling is a cluster whose members are replaced one by one.

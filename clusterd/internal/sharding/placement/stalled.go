@@ -1,8 +1,8 @@
 package placement
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Stalled is an input: some slots of a [Release] have entities that are slow to stop. The shell

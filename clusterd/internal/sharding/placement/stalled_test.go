@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // stalledLab returns a lab in which "a" is to hand slots to "b" and "c", and none of them stops.

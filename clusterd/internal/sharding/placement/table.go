@@ -3,8 +3,8 @@ package placement
 import (
 	"iter"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Span is a run of neighbouring slots with the same holder and epoch.

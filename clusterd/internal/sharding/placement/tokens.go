@@ -1,8 +1,8 @@
 package placement
 
 import (
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // tokens holds this node's tokens for one hosted kind.

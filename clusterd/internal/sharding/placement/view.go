@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // View is an active view as far as placement needs it. It is immutable.

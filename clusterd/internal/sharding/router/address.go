@@ -9,7 +9,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // tokenPrefix begins the id under which a node forwards a message:

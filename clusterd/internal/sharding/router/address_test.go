@@ -3,7 +3,7 @@ package router
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestAddresses holds the ids under which nodes pass messages on.

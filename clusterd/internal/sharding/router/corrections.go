@@ -3,8 +3,8 @@ package router
 import (
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // corrections collects the nodes that sent messages here by a stale route. Many messages may be in

@@ -7,8 +7,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestFlushMarkerIsAnsweredAndNotDelivered(t *testing.T) {

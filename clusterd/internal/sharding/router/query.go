@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Home returns the node that holds a slot of a kind, and its epoch, according to this node's table. The

@@ -7,10 +7,10 @@ import (
 	"unsafe"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestLongMailboxIsRequeuedInOneCopy counts the bytes that a move allocates. Slices that grow step by step take

@@ -10,9 +10,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/proclimit"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Router routes messages to entities, both from this node and forwarded by others.

@@ -10,9 +10,9 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // This file keeps messages to durable behaviors in order when their shard's primary changes, as closedroutes.go

@@ -21,8 +21,8 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sharding"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // asNode makes the test binary a cluster node on its host; its value is a

@@ -18,10 +18,10 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/harness"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote/memnet"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 type text = wrapperspb.StringValue

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // pageText is the page of a report: a template that shows its tables and embeds

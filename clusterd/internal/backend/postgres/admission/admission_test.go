@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestProofNeedsBothDirections(t *testing.T) {

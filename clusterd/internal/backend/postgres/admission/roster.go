@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Role is what a node may do. The values travel between nodes.

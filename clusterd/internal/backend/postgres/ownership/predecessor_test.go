@@ -3,7 +3,7 @@ package ownership
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestSuccessorAccountsForEveryFormerHost(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // ErrNotEmpty is matched by the error of [Restore] if a target store is not empty.

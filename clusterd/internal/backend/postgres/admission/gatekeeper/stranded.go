@@ -3,7 +3,7 @@ package gatekeeper
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/member"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // strandedReply is the reply of a stranded node to an inquiry.
