@@ -27,7 +27,7 @@ func TestDayRejectsInvalidParameters(t *testing.T) {
 // minute some node stands still for two seconds. With 1 % of loss nobody takes
 // anybody for unreachable, with 5 % nobody is removed. The whole day:
 //
-//	go run ./examples/measure simday -nodes 1000
+//	go run ./clusterd/sim/cmd/pandosim simday -nodes 1000
 func TestDay(t *testing.T) {
 	race.SkipPure(t)
 	for _, c := range []struct {

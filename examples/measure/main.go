@@ -42,8 +42,6 @@ func commands() []command {
 		{"idle", "the CPU time, traffic and memory of an idle node of package app", "-nodes 3 -d 20s", idleMain},
 		{"spread", "how soon a replicated change or a subscription reaches all nodes", "-nodes 5 -n 1000", spreadMain},
 		{"heartbeats", "how much control messages are delayed by a saturated connection", "-d 20s", heartbeatsMain},
-		{"gossiptable", "rounds and messages of each gossip strategy, compared with the reference", "-nodes 10,100 -k 2", gossipTableMain},
-		{"simday", "false failure detections during a simulated day of a large cluster", "-nodes 1000 -length 1h", simdayMain},
 	}
 }
 
@@ -94,17 +92,4 @@ func help() string {
 	}
 	b.WriteString("\nRun a command with -h for its flags.")
 	return b.String()
-}
-
-// compute runs f, which cannot be canceled. If ctx ends first it abandons f, which holds only
-// memory, and the process exits.
-func compute(ctx context.Context, f func() error) error {
-	done := make(chan error, 1)
-	go func() { done <- f() }()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }

@@ -45,20 +45,17 @@ func TestHelp(t *testing.T) {
 
 func TestUsageErrors(t *testing.T) {
 	for line, want := range map[string]string{
-		"":                         "missing command",
-		"failure":                  `unknown command "failure"`,
-		"failover -n 0":            "-n 0",
-		"failover -preset slow":    `-preset "slow"`,
-		"failover -level most":     `level "most"`,
-		"handover now":             `"now"`,
-		"join -size -1":            "-size -1",
-		"shards -show all":         `-show "all"`,
-		"shards -entities 5":       "-entities 5",
-		"heartbeats -every 0":      "-every 0s",
-		"gossiptable -nodes ten":   `"ten"`,
-		"gossiptable -dead 1":      "-dead 1",
-		"spread -nodes 1":          "-nodes 1",
-		"simday -nodes 10 -loss 2": "-loss 2",
+		"":                      "missing command",
+		"failure":               `unknown command "failure"`,
+		"failover -n 0":         "-n 0",
+		"failover -preset slow": `-preset "slow"`,
+		"failover -level most":  `level "most"`,
+		"handover now":          `"now"`,
+		"join -size -1":         "-size -1",
+		"shards -show all":      `-show "all"`,
+		"shards -entities 5":    "-entities 5",
+		"heartbeats -every 0":   "-every 0s",
+		"spread -nodes 1":       "-nodes 1",
 	} {
 		var errs strings.Builder
 		if code := run(t.Context(), strings.Fields(line), &errs, &errs); code != 2 || !strings.Contains(errs.String(), want) {

@@ -9,7 +9,7 @@ import (
 )
 
 // runs returns how many runs the reduced table has; the whole one is printed by
-// examples/measure gossiptable.
+// clusterd/sim/cmd/pandosim gossiptable.
 func runs(n int) int {
 	if n <= 10 {
 		return 600 // a run takes 30 µs, and the ways are close together here

@@ -14,13 +14,13 @@ const pandoctl = "clusterd/pandoctl"
 
 // commands are the programs and subcommands whose flags are recorded.
 var commands = []string{
-	pandoctl, "clusterd/sim/cmd/pandosim",
+	pandoctl, "clusterd/sim/cmd/pandosim", "clusterd/sim/cmd/pandosim gossiptable", "clusterd/sim/cmd/pandosim simday",
 	"examples/chat", "examples/chat join", "examples/chat node", "examples/cluster",
 	"examples/cql", "examples/cql node", "examples/durablechat",
 	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/kv/bench",
-	"examples/measure ask", "examples/measure daemons", "examples/measure failover", "examples/measure gossiptable",
+	"examples/measure ask", "examples/measure daemons", "examples/measure failover",
 	"examples/measure handover", "examples/measure heartbeats", "examples/measure idle", "examples/measure join",
-	"examples/measure shards", "examples/measure simday", "examples/measure singleton", "examples/measure spread",
+	"examples/measure shards", "examples/measure singleton", "examples/measure spread",
 	"examples/orders", "examples/traps",
 }
 

@@ -14,6 +14,7 @@ var removed = []string{
 	"clusterd/pandoctl -engine",
 	"clusterd/pandoctl restore -engine",
 	"clusterd/sim/cmd/pandosim -grove",
+	"examples/measure gossiptable", "examples/measure simday", // now commands of pandosim
 
 	// The release reads this only to finalize a new store, which now starts finalized.
 	"pando.durable.v1.Charter:8",

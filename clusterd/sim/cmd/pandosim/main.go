@@ -9,6 +9,8 @@
 //	go run ./clusterd/sim/cmd/pandosim -without V2-read  # scenarios that break without a rule
 //	go run ./clusterd/sim/cmd/pandosim -large 1000       # how a large cluster forms, rests and grows
 //	go run ./clusterd/sim/cmd/pandosim -report out.html  # pictures of a scenario, and of how news spreads
+//	go run ./clusterd/sim/cmd/pandosim gossiptable       # rounds and messages of each gossip strategy
+//	go run ./clusterd/sim/cmd/pandosim simday            # false failure detections during a simulated day
 package main
 
 import (
@@ -46,6 +48,9 @@ type options struct {
 }
 
 func main() {
+	if len(os.Args) > 1 && subcommands[os.Args[1]] != nil {
+		os.Exit(runSubcommand(os.Args[1], os.Args[2:], os.Stdout, os.Stderr))
+	}
 	var o options
 	flag.IntVar(&o.runs, "n", 1000, "how many scenarios")
 	flag.DurationVar(&o.length, "for", 0, "begin fresh scenarios for so long, instead of -n of them")
@@ -111,6 +116,8 @@ Examples:
   pandosim -stress consensus  rival leaders, and their messages late or lost
   pandosim -large 1000        how a large cluster forms, rests and grows
   pandosim -report out.html   pictures: rounds, messages, who knew what when
+  pandosim gossiptable -h     rounds and messages of each gossip strategy
+  pandosim simday -h          false failure detections during a simulated day
 
 Flags:
 `)

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -9,16 +8,15 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sim"
-	"github.com/pando-go/pando/examples/internal/cli"
 )
 
 const simdayAbout = `simday simulates an ordinary day of a large cluster in virtual time, and reports how
 often a healthy node was considered failed. The expected count is zero.
 
 Examples:
-  measure simday -nodes 1000             24 hours, 1 % loss
-  measure simday -nodes 1000 -loss 0.05  no node should be removed
-  measure simday -nodes 1000 -length 1h
+  pandosim simday -nodes 1000             24 hours, 1 % loss
+  pandosim simday -nodes 1000 -loss 0.05  no node should be removed
+  pandosim simday -nodes 1000 -length 1h
 `
 
 // errFalseAlarm ends the command with an error after the report was printed.
@@ -27,9 +25,9 @@ var errFalseAlarm = errors.New("a member was removed, or was marked unreachable 
 // toleratedLoss is the packet loss up to which no member may become unreachable.
 const toleratedLoss = 0.01
 
-func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
+func simdayMain(args []string, out, errs io.Writer) error {
 	var d sim.Day
-	f := cli.Flags("measure simday", simdayAbout, errs)
+	f := newFlagSet("pandosim simday", simdayAbout, errs)
 	f.Uint64Var(&d.Seed, "seed", 1, "random seed")
 	f.IntVar(&d.Nodes, "nodes", 1000, "number of nodes")
 	f.DurationVar(&d.Length, "length", 24*time.Hour, "simulated duration")
@@ -38,14 +36,17 @@ func simdayMain(ctx context.Context, args []string, out, errs io.Writer) error {
 	f.DurationVar(&d.Every, "every", time.Minute, "interval between node stalls")
 	f.DurationVar(&d.Stall, "stall", 2*time.Second, "duration of each stall")
 	report := f.Duration("report", 10*time.Minute, "interval between progress reports, in simulated time")
-	if err := cli.Parse(f, args, "nodes", "length", "delay", "every", "stall"); err != nil {
+	if err := parseFlags(f, args); err != nil {
 		return err
 	}
+	if d.Nodes <= 0 || min(d.Length, d.Delay, d.Every, d.Stall) <= 0 {
+		return usagef("-nodes, -length, -delay, -every and -stall must be positive")
+	}
 	if !(d.Loss >= 0 && d.Loss < 1) {
-		return cli.Usagef("-loss %g: must be at least 0 and less than 1", d.Loss)
+		return usagef("-loss %g: must be at least 0 and less than 1", d.Loss)
 	}
 	debug.SetGCPercent(200)
-	return compute(ctx, func() error { return simulateDay(d, *report, out) })
+	return simulateDay(d, *report, out)
 }
 
 // simulateDay simulates the day and prints the reports.

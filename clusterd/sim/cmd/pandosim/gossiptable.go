@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +11,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/sim/rounds"
-	"github.com/pando-go/pando/examples/internal/cli"
 )
 
 const gossipTableAbout = `gossiptable prints how many rounds and messages each gossip strategy needs to spread
@@ -21,9 +19,9 @@ one update to all nodes, compared with the published reference. It fails if (a),
 faults is not exact, or the default strategy is not ahead of (a) to (c) in messages.
 
 Examples:
-  measure gossiptable                  a few minutes
-  measure gossiptable -runs 1          as many runs as the reference has
-  measure gossiptable -nodes 10,100 -k 2 -loss 0.1
+  pandosim gossiptable                  a few minutes
+  pandosim gossiptable -runs 1          as many runs as the reference has
+  pandosim gossiptable -nodes 10,100 -k 2 -loss 0.1
 `
 
 // gossipTable holds the command's flags.
@@ -35,18 +33,18 @@ type gossipTable struct {
 	faults []rounds.Setup // each with its loss, dead and fatal part
 }
 
-func gossipTableMain(ctx context.Context, args []string, out, errs io.Writer) error {
+func gossipTableMain(args []string, out, errs io.Writer) error {
 	o, err := parseGossipTable(args, errs)
 	if err != nil {
 		return err
 	}
-	return compute(ctx, func() error { return o.print(out) })
+	return o.print(out)
 }
 
 func parseGossipTable(args []string, errs io.Writer) (gossipTable, error) {
 	var o gossipTable
 	var loss, dead, fatal float64
-	flags := cli.Flags("measure gossiptable", gossipTableAbout, errs)
+	flags := newFlagSet("pandosim gossiptable", gossipTableAbout, errs)
 	nodes := flags.String("nodes", "10,100,1000,10000", "comma-separated cluster sizes")
 	fanout := flags.String("k", "1,2,3", "fan-outs")
 	flags.Float64Var(&o.runs, "runs", 0.1, "fraction of the reference's number of runs; at least 10 runs are made")
@@ -54,12 +52,12 @@ func parseGossipTable(args []string, errs io.Writer) (gossipTable, error) {
 	flags.Float64Var(&loss, "loss", 0, "fraction of messages that are lost")
 	flags.Float64Var(&dead, "dead", 0, "fraction of nodes that are dead but still listed")
 	flags.Float64Var(&fatal, "fatal", 0, "fraction of nodes that crash after their first replies")
-	if err := cli.Parse(flags, args); err != nil {
+	if err := parseFlags(flags, args); err != nil {
 		return o, err
 	}
 	for name, part := range map[string]float64{"loss": loss, "dead": dead, "fatal": fatal} {
 		if !(part >= 0 && part < 1) {
-			return o, cli.Usagef("-%s %g: must be at least 0 and less than 1", name, part)
+			return o, usagef("-%s %g: must be at least 0 and less than 1", name, part)
 		}
 	}
 	o.faults = []rounds.Setup{{Loss: loss, Dead: dead, Fatal: fatal}}
@@ -79,7 +77,7 @@ func numbers(list string) ([]int, error) {
 	for field := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(field))
 		if err != nil || n < 1 || n > 1_000_000 {
-			return nil, cli.Usagef("%q is not a valid number of nodes or peers", field)
+			return nil, usagef("%q is not a valid number of nodes or peers", field)
 		}
 		ns = append(ns, n)
 	}
