@@ -107,7 +107,7 @@ type Config struct {
 	Services []Service
 	// Gossip is the strategy for disseminating membership changes, and should be the same on all
 	// nodes. The default, [gossip.ByDelegate], sends the fewest messages in large clusters, but
-	// needs the most rounds there. clusterd/engine/gossip/protocol.md compares the strategies.
+	// needs the most rounds there. clusterd/internal/membership/gossip/protocol.md compares the strategies.
 	Gossip gossip.Kind
 	// GossipFanout is the number of members that a node gossips to per round. The default is 2.
 	GossipFanout int

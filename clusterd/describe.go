@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
-	"github.com/pando-go/pando/clusterd/internal/wire"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/wire"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -57,7 +57,7 @@ func (n *Node) Describe(ctx context.Context, d Description) error {
 		return fmt.Errorf("clusterd: describe: %w", err)
 	}
 	n.description.Store(&d)
-	return n.command(ctx, "describe", engine.Describe{}) // the loop fills it in
+	return n.command(ctx, "describe", membership.Describe{}) // the loop fills it in
 }
 
 // checkEncodable returns an error if info and settings do not fit in a Join message. Without the

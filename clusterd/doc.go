@@ -76,8 +76,8 @@
 //
 // # Implementation
 //
-// All protocol decisions are made by pure state machines: clusterd/engine for membership and
-// seedjoin for bootstrap, combined in clusterd/internal/core. This package performs their I/O. One
+// All protocol decisions are made by pure state machines: clusterd/internal/membership for membership and
+// seedjoin for bootstrap, combined in clusterd/internal/membership/core. This package performs their I/O. One
 // goroutine waits for a packet, timer or command, passes it to the state machines, and acts on
 // their output.
 package clusterd

@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
@@ -24,7 +24,7 @@ type leaseWorker struct {
 	store     lease.Store
 	onResult  func(claimResult)
 	log       *slog.Logger
-	claims    chan engine.Claim
+	claims    chan membership.Claim
 	cancel    context.CancelFunc
 	done      chan struct{} // closed when the goroutine has ended
 	lastError string        // the error text last logged; owned by the goroutine
@@ -48,7 +48,7 @@ type claimResult struct {
 // newLeaseWorker starts a worker; stop ends it.
 func newLeaseWorker(store lease.Store, log *slog.Logger, answer func(claimResult)) *leaseWorker {
 	ctx, cancel := context.WithCancel(context.Background())
-	w := &leaseWorker{store: store, onResult: answer, log: log, claims: make(chan engine.Claim, claimLimit), cancel: cancel, done: make(chan struct{})}
+	w := &leaseWorker{store: store, onResult: answer, log: log, claims: make(chan membership.Claim, claimLimit), cancel: cancel, done: make(chan struct{})}
 	go func() {
 		defer close(w.done)
 		for claim := range w.claims {
@@ -60,7 +60,7 @@ func newLeaseWorker(store lease.Store, log *slog.Logger, answer func(claimResult
 
 // enqueue queues a claim, or drops it if the queue is full: the core retries. It does nothing on a
 // nil worker. Called by the loop, never after stop.
-func (w *leaseWorker) enqueue(claim engine.Claim) {
+func (w *leaseWorker) enqueue(claim membership.Claim) {
 	if w == nil {
 		return
 	}
@@ -86,7 +86,7 @@ func (w *leaseWorker) stop(ctx context.Context) {
 
 // execute calls the store. Acquire and Renew time out after half the TTL: a response after the TTL
 // is useless, and an early timeout leaves time to retry.
-func (w *leaseWorker) execute(ctx context.Context, claim engine.Claim) {
+func (w *leaseWorker) execute(ctx context.Context, claim membership.Claim) {
 	if claim.Release {
 		bound, cancel := context.WithTimeout(ctx, stopTimeout)
 		defer cancel()
@@ -104,9 +104,9 @@ func (w *leaseWorker) execute(ctx context.Context, claim engine.Claim) {
 	}
 	w.logStoreError(err)
 	var failure *claimFailure
-	a := claimResult{owner: claim.Owner, input: engine.Granted{Stamp: claim.Stamp, Number: grant.Number, Note: grant.Note}}
+	a := claimResult{owner: claim.Owner, input: membership.Granted{Stamp: claim.Stamp, Number: grant.Number, Note: grant.Note}}
 	if err != nil {
-		a.input = engine.Denied{Stamp: claim.Stamp, Lost: errors.Is(err, lease.ErrLost)}
+		a.input = membership.Denied{Stamp: claim.Stamp, Lost: errors.Is(err, lease.ErrLost)}
 		failure = &claimFailure{err.Error(), time.Now().Add(max(time.Minute, 2*claim.TTL))}
 	}
 	w.failure.Store(failure)

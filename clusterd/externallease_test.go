@@ -11,8 +11,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/lease"
 )
 
@@ -62,16 +62,16 @@ func TestLeaseWorkerBoundsAStore(t *testing.T) {
 		var answers []claimResult
 		c := newLeaseWorker(slowStore{}, slog.New(slog.DiscardHandler), func(a claimResult) { answers = append(answers, a) })
 		began := time.Now()
-		c.enqueue(engine.Claim{Stamp: 1, Owner: "a", TTL: 4 * time.Second})
-		c.enqueue(engine.Claim{Stamp: 2, Owner: "a", TTL: 4 * time.Second, Renew: true})
+		c.enqueue(membership.Claim{Stamp: 1, Owner: "a", TTL: 4 * time.Second})
+		c.enqueue(membership.Claim{Stamp: 2, Owner: "a", TTL: 4 * time.Second, Renew: true})
 		time.Sleep(5 * time.Second)
 		synctest.Wait()
-		want := []claimResult{{"a", engine.Denied{Stamp: 1}}, {"a", engine.Denied{Stamp: 2, Lost: true}}}
+		want := []claimResult{{"a", membership.Denied{Stamp: 1}}, {"a", membership.Denied{Stamp: 2, Lost: true}}}
 		if len(answers) != 2 || answers[0] != want[0] || answers[1] != want[1] {
 			t.Errorf("got %v, want %v", answers, want)
 		}
 		for range 2 * claimLimit { // what finds no room is forgotten
-			c.enqueue(engine.Claim{Owner: "a", Release: true})
+			c.enqueue(membership.Claim{Owner: "a", Release: true})
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
@@ -81,7 +81,7 @@ func TestLeaseWorkerBoundsAStore(t *testing.T) {
 		}
 	})
 	var none *leaseWorker // of a node without a store
-	none.enqueue(engine.Claim{})
+	none.enqueue(membership.Claim{})
 	none.stop(t.Context())
 }
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership"
 )
 
 func TestInboxDropsPacketsNotCommands(t *testing.T) {
@@ -31,7 +31,7 @@ func TestInboxDropsPacketsNotCommands(t *testing.T) {
 
 func TestInboxClosed(t *testing.T) {
 	b := newInbox()
-	b.Put(command{input: engine.Leave{}}, 0)
+	b.Put(command{input: membership.Leave{}}, 0)
 	if got := len(b.Close()); got != 1 {
 		t.Errorf("items left behind = %d, want 1", got)
 	}

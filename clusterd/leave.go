@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/seedjoin"
 )
 
@@ -117,7 +117,7 @@ func (n *Node) leaveWithin(d time.Duration) {
 // Down returns [ErrNotMember] before this node has joined, [ErrStopped] after it has stopped, and
 // an error if no member has the address. After a context error the request remains in effect.
 func (n *Node) Down(ctx context.Context, address string) error {
-	return n.command(ctx, "down "+address, engine.Down{Address: address})
+	return n.command(ctx, "down "+address, membership.Down{Address: address})
 }
 
 // Shutdown stops the whole cluster. Once the members have agreed to shut down, no node is admitted
@@ -134,7 +134,7 @@ func (n *Node) Down(ctx context.Context, address string) error {
 // Shutdown may return [ErrNotMember], [ErrStopped] or the context's error. After a context error
 // the request remains in effect.
 func (n *Node) Shutdown(ctx context.Context) error {
-	return n.command(ctx, "shutdown", engine.Shutdown{})
+	return n.command(ctx, "shutdown", membership.Shutdown{})
 }
 
 // Recover restores a cluster that has permanently lost its quorum. It declares the members that
@@ -149,7 +149,7 @@ func (n *Node) Shutdown(ctx context.Context) error {
 // Recover returns once this node has accepted the request. It fails if this node has a quorum, and
 // may also return [ErrNotMember], [ErrStopped] or the context's error.
 func (n *Node) Recover(ctx context.Context) error {
-	return n.command(ctx, "recover", engine.Recover{})
+	return n.command(ctx, "recover", membership.Recover{})
 }
 
 // Yield dissolves this node's cluster, and all its nodes join the cluster that
@@ -172,7 +172,7 @@ func (n *Node) command(ctx context.Context, verb string, in core.Input) error {
 	select {
 	case err := <-done:
 		switch {
-		case errors.Is(err, engine.ErrNotMember):
+		case errors.Is(err, membership.ErrNotMember):
 			return fmt.Errorf("clusterd: %s: %w", verb, ErrNotMember)
 		case err != nil && !errors.Is(err, ErrStopped):
 			return fmt.Errorf("clusterd: %s: %w", verb, err)
@@ -208,7 +208,7 @@ func (n *Node) handlePhaseDone(p Phase) {
 	case BeforeLeave:
 		n.leaveCluster()
 	case HandedOver:
-		if err := n.stepCore(engine.Drained{}); err != nil {
+		if err := n.stepCore(membership.Drained{}); err != nil {
 			n.log.Debug("drained too late", "error", err)
 		}
 	}
@@ -220,7 +220,7 @@ func (n *Node) leaveCluster() {
 		n.exitLoop = true
 		return
 	}
-	if err := n.stepCore(engine.Leave{}); err != nil {
+	if err := n.stepCore(membership.Leave{}); err != nil {
 		n.log.Warn("leave refused; stopping", "error", err)
 		n.exitLoop = true
 		return

@@ -3,7 +3,7 @@ package clusterd
 import (
 	"errors"
 
-	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 )
 
 // lossService is the control message with which a leaving member reports that its leave has lost something. It has

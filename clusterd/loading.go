@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 )
 
 // Loading reports whether this node is still copying the cluster's replicated data and

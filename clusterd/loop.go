@@ -9,11 +9,12 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/wire"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
-	"github.com/pando-go/pando/clusterd/internal/wire"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -99,8 +100,8 @@ func (n *Node) step(now time.Time, item any) {
 
 // handleCommand passes the input of a command to the core.
 func (n *Node) handleCommand(in core.Input) error {
-	if _, ok := in.(engine.Describe); ok {
-		in = engine.Describe{Info: n.info()}
+	if _, ok := in.(membership.Describe); ok {
+		in = membership.Describe{Info: n.info()}
 	}
 	return n.stepCore(in)
 }
@@ -471,7 +472,7 @@ func (n *Node) startDrain(now time.Time) {
 }
 
 // markDrained records that a service has handed over. When all have, and no stranded entity runs, phase
-// HandedOver begins. After it the core gets engine.Drained.
+// HandedOver begins. After it the core gets membership.Drained.
 func (n *Node) markDrained(service string) {
 	if a := n.attachment(service); a != nil {
 		a.drained = true

@@ -20,9 +20,10 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
@@ -349,7 +350,7 @@ func (n *Node) newCore(self member.Node, former core.RejoinState) (*core.Core, e
 		return nil, err
 	}
 	return core.New(core.Config{
-		Config: engine.Config{
+		Config: membership.Config{
 			Self: self, Info: info, Rand: n.rng, Timing: cfg.timing(), Downing: cfg.downing(),
 			MinMembers: cfg.MinMembers, MinByRole: cfg.MinByRole, Gossip: cfg.Gossip, Fanout: cfg.GossipFanout,
 			FinalizeUpgrades: cfg.FinalizeUpgrades,

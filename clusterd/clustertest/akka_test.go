@@ -19,7 +19,7 @@ import (
 )
 
 // The rows of Akka's acceptance scenarios that concern failures, on running
-// nodes; clusterd/sim/partitions.md maps row to test. The simulator plays them too.
+// nodes; clusterd/internal/membership/sim/partitions.md maps row to test. The simulator plays them too.
 
 // watchEvents collects what f picks of a node's events until stop.
 func watchEvents(k *clustertest.Kit, i int, f func(clusterd.Event) string) (stop func() []string) {

@@ -9,7 +9,7 @@ import (
 // Event is one change, in local order. It is a [MemberChanged], [InfoChanged],
 // [ReachabilityChanged], [LeaderChanged], [RoleLeaderChanged], [ClusterShutdown], [LeaseLost],
 // [LeaseBack], [ViewActive], [IslandDetected] or [SelfRemoved]. A subscriber first gets a
-// [Snapshot], which the engine itself never emits.
+// [Snapshot].
 type Event interface {
 	String() string
 	event()
@@ -37,9 +37,8 @@ type RoleLeaderChanged struct {
 	Leader string // the leader's address; "" if no reachable member has the role
 }
 
-// ClusterShutdown reports that the whole cluster is shutting down. The receiver stops its work
-// without a hand-off and leaves: [Leave], then [Drained]. No node takes over the work of members
-// that stop earlier.
+// ClusterShutdown reports that the whole cluster is shutting down. The node stops its work
+// without a hand-off and leaves. No node takes over the work of members that stop earlier.
 type ClusterShutdown struct{}
 
 // LeaseLost reports that this node has lost contact with a quorum. Until [LeaseBack], its entities
@@ -47,26 +46,25 @@ type ClusterShutdown struct{}
 type LeaseLost struct{}
 
 // LeaseBack reports that this node has acquired or regained its lease. Renewals cause no further
-// events; [Engine.Lease] returns the current lease.
+// events.
 type LeaseBack struct{ Lease Lease }
 
 // ViewActive reports that a new view is active, so placement follows it. Views are reported once
-// and in order, but a node may skip some. None is reported until [Config.MinMembers] is met.
+// and in order, but a node may skip some. None is reported until clusterd.Config.MinMembers is met.
 type ViewActive struct {
 	Number    uint64
 	Leader    string   // address of the view's leader
 	Shutdown  bool     // the whole cluster is shutting down, so entities no longer move
 	Members   []Member // the view's members, sorted by address: Up, Leaving, Exiting
 	Protocol  uint32   // newest protocol version that all members support; decreases when an older node joins
-	Finalized uint32   // finalized protocol version, which never decreases; see [Finalize]
+	Finalized uint32   // finalized protocol version, which never decreases
 }
 
-// SelfRemoved reports that this incarnation is no longer a member. It is an engine's last event.
+// SelfRemoved reports that this incarnation is no longer a member. It is a node's last event.
 type SelfRemoved struct{ Cause string } // such as left, overdue, unreachable, down, replaced, cluster lost
 
 // IslandDetected reports a separate cluster of the same name, or another branch of this one. It
-// repeats every few seconds while that cluster is seen. The join machine detects it; the engine
-// itself never emits it.
+// repeats every few seconds while that cluster is seen.
 type IslandDetected struct {
 	By    string          // address of a member of the other cluster
 	Other member.Identity // the other cluster

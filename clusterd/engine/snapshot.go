@@ -2,8 +2,6 @@ package engine
 
 import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
-	"github.com/pando-go/pando/clusterd/engine/internal/leader"
-	"github.com/pando-go/pando/clusterd/engine/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -18,7 +16,7 @@ type Snapshot struct {
 	Open      bool     // the cluster has reached its minimum size, so placement may start
 	Lease     Lease    // this node's lease for running entities when the snapshot was taken
 	Shutdown  bool     // the whole cluster is shutting down: entities no longer fail over
-	Finalized uint32   // the version of the protocol that is finalized: see [Finalize]; 0 until joined
+	Finalized uint32   // the version of the protocol that is finalized; 0 until joined
 	Members   []Member // sorted by address; removed members are not listed
 
 	// BrokenLinks lists, sorted, the pairs of reachable members of which one does not hear the
@@ -32,7 +30,10 @@ type Snapshot struct {
 
 // RoleLeader is the lowest address among the reachable Up or Leaving members
 // with one role, chosen as the leader is among all.
-type RoleLeader = leader.OfRole
+type RoleLeader struct {
+	Role   string
+	Leader string // address
+}
 
 // Member is one row of a [Snapshot].
 type Member struct {
@@ -41,24 +42,4 @@ type Member struct {
 	Reachable bool          // in this node's view
 	UpNumber  uint64        // 0 until Up; lower is older
 	Info      member.Info   // the newest metadata that this node knows
-}
-
-// Standing is what the join machine needs to know of the engine.
-type Standing = member.Standing
-
-// Inspection shows what the invariants of a simulator look at. Everything in
-// it is immutable.
-type Inspection struct {
-	Identity member.Identity
-	Promised member.Term      // no lower term is acknowledged
-	Ballot   member.Term      // under which Acked was acknowledged
-	Acked    *member.View     // the newest view acknowledged; nil = none
-	Decided  *member.View     // the newest view known decided; nil = none
-	Active   *member.View     // the newest view known active; nil = none
-	Records  []*member.Record // sorted by address, tombstones too
-	Rows     []*reach.Row     // sorted by observer's address
-	Removed  bool             // this incarnation knows that it was removed
-
-	Facts       uint64 // digest of Records and Rows
-	Unreachable int    // how many members are, as this node sees it
 }

@@ -1,9 +1,6 @@
 package engine
 
-import (
-	"cmp"
-	"time"
-)
+import "time"
 
 // Timing holds the intervals and timeouts of the membership protocol. Start from one of the presets
 // [Fast], [Lan] or [Wan]; the zero Timing means Lan. No duration may exceed a year.
@@ -12,7 +9,7 @@ type Timing struct {
 	Gossip time.Duration
 	// Heartbeat is the interval between heartbeats to one peer.
 	Heartbeat time.Duration
-	// Accuse is the suspicion timeout, T_acc in protocol.md: the shortest silence after which a
+	// Accuse is the suspicion timeout, T_acc in the membership protocol: the shortest silence after which a
 	// node is suspected.
 	Accuse time.Duration
 	// Probe is the silence after which indirect probes start, before the node is suspected. The
@@ -33,10 +30,10 @@ type Timing struct {
 	// Mend is how long the link between two members may stay broken before one of them is removed.
 	// Zero disables such removals.
 	Mend time.Duration
-	// LeaseFor is the lease duration, T_f in protocol.md: how long replies from a quorum allow this
+	// LeaseFor is the lease duration, T_f in the membership protocol: how long replies from a quorum allow this
 	// node to run entities. It must be at least four heartbeat intervals.
 	LeaseFor time.Duration
-	// Drift is the maximum error in the rate of a clock as a fraction, ρ in protocol.md. The
+	// Drift is the maximum error in the rate of a clock as a fraction, ρ in the membership protocol. The
 	// default is 0.05.
 	Drift float64
 	// Found is the bootstrap timeout, T_found in seedjoin/protocol.md: how long the first seed
@@ -122,29 +119,4 @@ func Wan() Timing {
 		Leave:       60 * time.Second,
 		Tombstones:  24 * time.Hour,
 	}
-}
-
-// probeAfter returns [Timing.Probe] or its default.
-func (t Timing) probeAfter() time.Duration { return cmp.Or(t.Probe, t.Accuse/2) }
-
-// drift returns ρ.
-func (t Timing) drift() float64 { return cmp.Or(t.Drift, 0.05) }
-
-// monitorInterval returns the heartbeat interval between a monitor node and a node that it does not
-// monitor, in a cluster of n. It limits a monitor node to 2,000 heartbeats a second, but is at most
-// T_acc/2. A lease lasts four intervals. A longer one would outlast the detection of a crash, and
-// hold up joins and leaves. The result is a multiple of Heartbeat, so it stays the same while a few
-// members come and go.
-func (t Timing) monitorInterval(n int) time.Duration {
-	beats := (time.Duration(n)*500*time.Microsecond + t.Heartbeat - 1) / t.Heartbeat
-	return max(1, min(beats, t.Accuse/2/t.Heartbeat)) * t.Heartbeat
-}
-
-// hopTimeout returns how long a message and its answer take at most when nothing is wrong.
-func (t Timing) hopTimeout() time.Duration { return t.Gossip / 4 }
-
-// leaseFor returns T_f for a cluster of n: beyond a thousand
-// members the monitor nodes are heard from less often.
-func (t *Timing) leaseFor(n int) time.Duration {
-	return max(t.LeaseFor, 4*t.monitorInterval(n))
 }

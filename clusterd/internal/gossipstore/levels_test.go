@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

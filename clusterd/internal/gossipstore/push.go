@@ -8,8 +8,8 @@ import (
 
 	"github.com/tidwall/btree"
 
-	"github.com/pando-go/pando/clusterd/engine/gossip"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
+	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

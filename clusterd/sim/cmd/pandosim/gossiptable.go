@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sim/rounds"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim/rounds"
 )
 
 const gossipTableAbout = `gossiptable prints how many rounds and messages each gossip strategy needs to spread

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/core"
-	"github.com/pando-go/pando/clusterd/internal/wire"
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/wire"
 )
 
 // The phases of a large cluster's run: the limit for forming or for one more join, the time for

@@ -23,8 +23,8 @@ import (
 	"runtime/pprof"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/engine/rules"
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/rules"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 )
 
 // options holds the command-line flags.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

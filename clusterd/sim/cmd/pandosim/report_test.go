@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 )
 
 // examplePage is a page with a real replay and made-up figures.

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 )
 
 // result is the outcome of one seed.

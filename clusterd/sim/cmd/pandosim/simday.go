@@ -7,7 +7,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 )
 
 const simdayAbout = `simday simulates an ordinary day of a large cluster in virtual time, and reports how

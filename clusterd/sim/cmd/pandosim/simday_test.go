@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/sim"
+	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 )
 
 func TestSimday(t *testing.T) {

@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/core"
 	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -157,7 +157,7 @@ func (w *watcher) poll(ctx context.Context) error {
 	if action == ownership.Abandon {
 		w.log.Warn("this node's cluster has lost the database lease; starting over", "cluster", o.Cluster, "holder", o.Holder,
 			"remedy", "if this repeats, check the network between the nodes")
-		_ = w.command(ctx, "start over", engine.Abandon{}) // fails if the membership has ended already
+		_ = w.command(ctx, "start over", membership.Abandon{}) // fails if the membership has ended already
 		return nil
 	}
 	// This waits for a node that is between two incarnations, which must not take the lease yet.
@@ -229,7 +229,7 @@ func (w *watcher) form(ctx context.Context, counter int64) error {
 	case holder.Identity != identity:
 		return nil
 	case ctx.Err() == nil:
-		if err = w.command(ctx, "form a cluster", engine.Bootstrap{ID: id}); !errors.Is(err, engine.ErrMember) {
+		if err = w.command(ctx, "form a cluster", membership.Bootstrap{ID: id}); !errors.Is(err, membership.ErrMember) {
 			return err
 		}
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
