@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -143,7 +144,7 @@ func TestStaleRouteIsCorrected(t *testing.T) {
 			{"the right node under an older epoch", b.self, epoch - 1, b},
 			{"the wrong node", a.self, epoch - 1, a},
 		} {
-			sent.Apply(placement.Route{Kind: "room", Slots: slots.SetOf(slot), To: c.to, Epoch: placement.Epoch(c.epoch)})
+			sent.Apply(placement.Route{Kind: "room", Slots: slotset.SetOf(slot), To: c.to, Epoch: placement.Epoch(c.epoch)})
 			time.Sleep(10 * time.Second) // nothing is under way by the way before
 			before := map[*fakeNode]uint64{a: stats(a).Corrected, b: stats(b).Corrected}
 			w.ask(ref(p, room, id), c.name)

@@ -12,6 +12,7 @@ import (
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -230,7 +231,7 @@ func TestPreview(t *testing.T) {
 		w.decide(0)
 		w.settle()
 		list := preview(a, "room", Change{Join: []slots.Member{{Node: "c:1"}}})
-		dry := new(slots.Set)
+		dry := new(slotset.Set)
 		for _, m := range list {
 			if m.To != "c:1" {
 				t.Errorf("movement %+v, want all to go to c:1", m)

@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -201,7 +202,7 @@ func TestPreviewInARoll(t *testing.T) {
 			before, dry := roomHomes(k), sharding.Preview(k.Node(1), "room", c)
 			do()
 			time.Sleep(5 * time.Second)
-			if real := slots.Movements(before, roomHomes(k)); !slices.Equal(dry, real) {
+			if real := slotplan.Movements(before, roomHomes(k)); !slices.Equal(dry, real) {
 				k.T.Errorf("%+v: the dry run has %v, want %v", c, dry, real)
 			}
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
-	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -350,7 +350,7 @@ func (s *service) maybeReportDrained(now time.Time) {
 
 // sendCorrections updates the nodes that sent messages here by a stale route.
 func (s *service) sendCorrections() {
-	s.tokens.TakeCorrections(func(to member.Node, kind string, set *slots.Set) {
+	s.tokens.TakeCorrections(func(to member.Node, kind string, set *slotset.Set) {
 		if p, ok := s.ensureMachine().Correction(to, kind, set); ok {
 			s.send(p)
 		}

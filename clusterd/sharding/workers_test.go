@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/remote"
@@ -127,7 +128,7 @@ func (w *workers) sleep(duration string) {
 
 // idsOn returns n ids in different slots of a node.
 func (w *workers) idsOn(node, n int) (ids []string) {
-	var used slots.Set
+	var used slotset.Set
 	for i := 0; len(ids) < n; i++ {
 		if id := fmt.Sprint("w", i*7919); sharding.Home(w.Node(node), w.kind.Name, id) == w.Address(node) && !used.Has(slots.Of(id)) {
 			used.Add(slots.Of(id))

@@ -6,11 +6,11 @@ import "strings"
 const Count = 16384
 
 // Of returns the slot of a key: CRC16 of its tag, modulo [Count].
-func Of(key string) uint16 { return CRC16(Tag(key)) % Count }
+func Of(key string) uint16 { return crc16(hashTag(key)) % Count }
 
-// Tag returns the part of a key that decides its slot: what stands between the
+// hashTag returns the part of a key that decides its slot: what stands between the
 // first "{" and the first "}" after it, if that is not empty; else all of it.
-func Tag(key string) string {
+func hashTag(key string) string {
 	open := strings.IndexByte(key, '{')
 	if open < 0 {
 		return key
@@ -22,9 +22,9 @@ func Tag(key string) string {
 	return key
 }
 
-// CRC16 returns the CRC-16/XMODEM checksum of s: polynomial 0x1021, initial
+// crc16 returns the CRC-16/XMODEM checksum of s: polynomial 0x1021, initial
 // value 0, nothing reflected, nothing inverted.
-func CRC16(s string) uint16 {
+func crc16(s string) uint16 {
 	var crc uint16
 	for i := range len(s) {
 		crc = crc<<8 ^ crcTable[byte(crc>>8)^s[i]]

@@ -36,8 +36,8 @@ func TestOf(t *testing.T) {
 
 func TestCRC16(t *testing.T) {
 	for key, want := range map[string]uint16{"123456789": 0x31C3, "foo": 0xAF96, "hello": 0xC362, "": 0} {
-		if got := CRC16(key); got != want {
-			t.Errorf("CRC16(%q) = %#x, want %#x", key, got, want)
+		if got := crc16(key); got != want {
+			t.Errorf("crc16(%q) = %#x, want %#x", key, got, want)
 		}
 	}
 }
@@ -51,8 +51,8 @@ func FuzzOf(f *testing.F) {
 		if slot >= Count {
 			t.Fatalf("Of(%q) = %d, want < %d", key, slot, Count)
 		}
-		if tag := Tag(key); CRC16(tag)%Count != slot || len(tag) == 0 && key != "" {
-			t.Fatalf("Tag(%q) = %q does not have slot %d", key, tag, slot)
+		if tag := hashTag(key); crc16(tag)%Count != slot || len(tag) == 0 && key != "" {
+			t.Fatalf("hashTag(%q) = %q does not have slot %d", key, tag, slot)
 		}
 	})
 }

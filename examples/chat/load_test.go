@@ -97,9 +97,9 @@ func (k *talker) talk(ctx context.Context, lines int, enough <-chan struct{}) (s
 
 // layout asks a node where each slot of the rooms is, once all of n nodes have
 // their share.
-func layout(t *testing.T, page string, n int) [][]slots.Node {
+func layout(t *testing.T, page string, n int) []string {
 	t.Helper()
-	units := make([][]slots.Node, slots.Count)
+	units := make([]string, slots.Count)
 	proctest.Eventually(t, upTime, func() error {
 		answer, err := http.Get("http://" + page + "/slots")
 		if err != nil {
@@ -113,7 +113,7 @@ func layout(t *testing.T, page string, n int) [][]slots.Node {
 		shares := map[string]int{}
 		for _, r := range list {
 			for slot := int(r.First); slot <= int(r.Last); slot++ {
-				units[slot] = []slots.Node{slots.Node(r.Home)}
+				units[slot] = r.Home
 				shares[r.Home]++
 			}
 		}
@@ -127,17 +127,19 @@ func layout(t *testing.T, page string, n int) [][]slots.Node {
 	return units
 }
 
-// roomFor finds a room whose home moves as asked when the last node joins.
+// roomFor finds a room whose home moves as asked when the last node joins. Each of the three nodes then gives
+// up the last quarter of its slots.
 func (g *testCluster) roomFor(t *testing.T, moves bool) (name string) {
-	last := slots.Node(g.listen[len(g.listen)-1])
-	var members []slots.Member
-	for _, address := range g.listen {
-		members = append(members, slots.Member{Node: slots.Node(address)})
-	}
-	with := slots.Planner{}.Plan(layout(t, g.http[0], len(g.listen)-1), members)
+	homes := layout(t, g.http[0], len(g.listen)-1)
 	for i := 0; ; i++ {
 		name = fmt.Sprint("room", i)
-		if (with[slots.Of(name)][0] == last) == moves {
+		slot, later := slots.Of(name), 0
+		for _, home := range homes[slot+1:] {
+			if home == homes[slot] {
+				later++
+			}
+		}
+		if share := slots.Count / 3; moves && later < share/8 || !moves && later > share/2 {
 			return name
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -171,7 +172,7 @@ var ruleTests = []struct {
 		}
 		rt := &Runtime{cfg: Config{Shards: 256, without: s.alone.rt.cfg.without}, kinds: map[string]*Kind{"daemon": daemons}}
 		members := []slots.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}, {Node: "d"}}
-		units := slots.Planner{Copies: 3}.PlanSets(make([][]slots.Node, 256), members, rt.NumberedShards()...)
+		units := slotplan.Planner{Copies: 3}.PlanSets(make([][]slots.Node, 256), members, rt.NumberedShards()...)
 		by := map[slots.Node]int{}
 		for id := range daemons.Always {
 			by[units[rt.ShardOf(slots.Of(id))][0]]++

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -18,7 +19,7 @@ type (
 	// that ran at the former home.
 	Run struct {
 		Kind   string
-		Slots  *slots.Set
+		Slots  *slotset.Set
 		From   member.Node // the sender of the hand-off; zero if there was none
 		States []SlotState
 	}
@@ -27,7 +28,7 @@ type (
 	// shell answers with [Stopped], for all slots at once or one by one.
 	Release struct {
 		Kind       string
-		Slots      *slots.Set
+		Slots      *slotset.Set
 		KeepPinned bool // the shell answers with [Refused] for pinned slots
 	}
 
@@ -35,13 +36,13 @@ type (
 	// for their remaining entities. The shell must keep those from starting at the next holder.
 	Detach struct {
 		Kind  string
-		Slots *slots.Set
+		Slots *slotset.Set
 	}
 
 	// Forward tells the shell that To holds the slots now and gets their buffered messages.
 	Forward struct {
 		Kind  string
-		Slots *slots.Set
+		Slots *slotset.Set
 		To    member.Node
 	}
 
@@ -49,7 +50,7 @@ type (
 	// home is unknown.
 	Route struct {
 		Kind  string
-		Slots *slots.Set
+		Slots *slotset.Set
 		To    member.Node
 		Epoch Epoch
 	}
@@ -65,7 +66,7 @@ type (
 	// and refuses their buffered messages.
 	Drop struct {
 		Kind   string
-		Slots  *slots.Set
+		Slots  *slotset.Set
 		States []SlotState // those that were ready to move
 	}
 )

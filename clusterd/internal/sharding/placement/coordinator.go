@@ -4,21 +4,21 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // coordinator is the state of a view's coordinator. It collects the claims of all hosts, issues the
 // unclaimed tokens and plans the placement. It ends with the view.
 type coordinator struct {
-	peers           []*peer               // all hosts, this node included, and members that fetched plans
-	byNode          map[member.Node]*peer // an index of peers
-	claimed         map[string]*slots.Set // by kind
-	plans           map[string]Plan       // the newest, by kind; none before all have answered
-	planNumber      uint32                // the number of the latest plan
-	loadCheckedAt   time.Time             // when the loads were compared last
-	lastReportAt    time.Time             // when the last report came
-	upgradeDeadline time.Time             // when to rebalance despite mixed versions; zero = no upgrade
+	peers           []*peer                 // all hosts, this node included, and members that fetched plans
+	byNode          map[member.Node]*peer   // an index of peers
+	claimed         map[string]*slotset.Set // by kind
+	plans           map[string]Plan         // the newest, by kind; none before all have answered
+	planNumber      uint32                  // the number of the latest plan
+	loadCheckedAt   time.Time               // when the loads were compared last
+	lastReportAt    time.Time               // when the last report came
+	upgradeDeadline time.Time               // when to rebalance despite mixed versions; zero = no upgrade
 	timer           retryTimer
 }
 
@@ -27,14 +27,14 @@ type peer struct {
 	member.Node
 	isHost        bool                    // false if it only fetches plans: the final plan does not wait for it
 	hasClaims     bool                    // it has answered the inventory
-	pendingIssues map[string]*slots.Set   // by kind
+	pendingIssues map[string]*slotset.Set // by kind
 	pendingPlans  map[string]bool         // kinds whose newest plan it has not carried out
 	loads         map[string]receivedLoad // by kind
 	pins          map[string]receivedPins // by kind
 }
 
 func (c *coordinator) addPeer(n member.Node, hosts, answered bool) *peer {
-	p := &peer{n, hosts, answered, map[string]*slots.Set{}, map[string]bool{}, map[string]receivedLoad{}, map[string]receivedPins{}}
+	p := &peer{n, hosts, answered, map[string]*slotset.Set{}, map[string]bool{}, map[string]receivedLoad{}, map[string]receivedPins{}}
 	for kind := range c.plans { // order: a set
 		p.pendingPlans[kind] = true
 	}
@@ -113,7 +113,7 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 // startInventory asks all hosts for their claims. Other members never held a token.
 func (m *Machine) startInventory(now time.Time) {
 	c := &coordinator{
-		byNode: map[member.Node]*peer{}, claimed: map[string]*slots.Set{}, plans: map[string]Plan{}, loadCheckedAt: now,
+		byNode: map[member.Node]*peer{}, claimed: map[string]*slotset.Set{}, plans: map[string]Plan{}, loadCheckedAt: now,
 	}
 	if m.view.hasMixedVersions() {
 		c.upgradeDeadline = now.Add(upgradeTimeout)
@@ -159,7 +159,7 @@ func (c *coordinator) sendPending(m *Machine, p *peer) {
 func (c *coordinator) addClaims(m *Machine, list Claims) {
 	for _, claim := range list.Kinds {
 		if c.claimed[claim.Kind] == nil {
-			c.claimed[claim.Kind] = new(slots.Set)
+			c.claimed[claim.Kind] = new(slotset.Set)
 		}
 		c.claimed[claim.Kind].Union(claim.Slots)
 		if t := m.table(claim.Kind); t != nil {
@@ -175,7 +175,7 @@ func (c *coordinator) finishInventory(now time.Time, m *Machine) {
 	}
 	for _, group := range m.kindGroups() {
 		for i, target := range m.targetsAroundPins(now, group, m.targetOf(group)) {
-			kind, free := group[i], slots.All()
+			kind, free := group[i], slotset.All()
 			if claimed := c.claimed[kind]; claimed != nil {
 				free.Subtract(claimed)
 			}
@@ -188,9 +188,9 @@ func (c *coordinator) finishInventory(now time.Time, m *Machine) {
 }
 
 // issueTokens assigns the unclaimed slots of a kind to their planned owners.
-func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, target []Span) {
+func (c *coordinator) issueTokens(m *Machine, kind string, free *slotset.Set, target []Span) {
 	for _, r := range target {
-		s := new(slots.Set)
+		s := new(slotset.Set)
 		s.AddRange(r.First, r.Last)
 		s.Intersect(free)
 		if s.Empty() {
@@ -198,7 +198,7 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 		}
 		p := c.peer(r.Node)
 		if p.pendingIssues[kind] == nil {
-			p.pendingIssues[kind] = new(slots.Set)
+			p.pendingIssues[kind] = new(slotset.Set)
 		}
 		p.pendingIssues[kind].Union(s)
 	}
@@ -222,7 +222,7 @@ func (c *coordinator) issueTokens(m *Machine, kind string, free *slots.Set, targ
 func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 	t := m.table(kind)
 	c.planNumber++
-	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slots.All()), Target: target}
+	c.plans[kind] = Plan{Kind: kind, Number: c.planNumber, Current: t.spans(slotset.All()), Target: target}
 	for _, o := range c.peers {
 		o.pendingPlans[kind] = true
 	}
@@ -230,7 +230,7 @@ func (c *coordinator) startPlan(m *Machine, kind string, target []Span) {
 }
 
 // acquireIssued makes this node the holder of slots issued in the active view.
-func (m *Machine) acquireIssued(kind string, s *slots.Set) {
+func (m *Machine) acquireIssued(kind string, s *slotset.Set) {
 	k := m.kind(kind)
 	if k == nil {
 		return // the member record lists the kind, but this node is not configured for it
@@ -279,7 +279,7 @@ func (c *coordinator) handlePlanAck(now time.Time, m *Machine, p *peer, b PlanAc
 	t := m.table(b.Kind)
 	m.mergeRoutes(t, b.Current)
 	waits := func(p *peer) bool { return p.isHost && p.pendingPlans[b.Kind] }
-	if p.isHost && !slices.ContainsFunc(c.peers, waits) && !slices.Equal(t.spans(slots.All()), last.Current) {
+	if p.isHost && !slices.ContainsFunc(c.peers, waits) && !slices.Equal(t.spans(slotset.All()), last.Current) {
 		c.startPlan(m, b.Kind, last.Target)
 		for _, p := range c.peers {
 			if p.Node != m.cfg.Self {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -16,7 +16,7 @@ type incomingHandOff struct {
 	kind     *tokens
 	plan     uint32
 	epoch    Epoch
-	slots    *slots.Set
+	slots    *slotset.Set
 	parts    [][]byte
 	missing  int
 	complete bool

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -16,7 +16,7 @@ type outgoingHandOff struct {
 	kind      *tokens
 	plan      uint32
 	epoch     Epoch
-	slots     *slots.Set
+	slots     *slotset.Set
 	states    []SlotState
 	encoded   []byte
 	partSize  int // in bytes
@@ -34,13 +34,13 @@ type inflightPart struct {
 }
 
 // startHandOffs sends stopped slots to their owners: one hand-off for each owner and epoch.
-func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
+func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slotset.Set, states []SlotState) {
 	type batch struct {
 		to    member.Node
 		epoch Epoch
 	}
 	var order []batch
-	batches := map[batch]*slots.Set{}
+	batches := map[batch]*slotset.Set{}
 	for slot := range s.Slots() {
 		k.epoch[slot] = k.epoch[slot].next(m.view.Number)
 	}
@@ -51,7 +51,7 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slots.Set, states [
 		}
 		b := batch{to, k.epoch[first]}
 		if batches[b] == nil {
-			batches[b] = new(slots.Set)
+			batches[b] = new(slotset.Set)
 			order = append(order, b)
 		}
 		batches[b].AddRange(first, last)

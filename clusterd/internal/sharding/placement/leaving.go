@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -75,7 +75,7 @@ func (d *departure) broadcastLeave(now time.Time, m *Machine) {
 	}
 	var leave Leave
 	for _, k := range m.kinds {
-		leave.Kinds = append(leave.Kinds, Correction{k.name, k.table.spans(slots.All())})
+		leave.Kinds = append(leave.Kinds, Correction{k.name, k.table.spans(slotset.All())})
 	}
 	for _, to := range d.unacked {
 		m.send(to, leave)

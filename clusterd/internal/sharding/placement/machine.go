@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -95,7 +96,7 @@ type Input interface{ input() }
 // state.
 type Stopped struct {
 	Kind   string
-	Slots  *slots.Set
+	Slots  *slotset.Set
 	States []SlotState
 }
 
@@ -206,8 +207,8 @@ func (m *Machine) Kinds() (names []string) {
 
 // Held returns the slots of kind whose tokens are here: those that run and
 // those that stop.
-func (m *Machine) Held(kind string) *slots.Set {
-	s := new(slots.Set)
+func (m *Machine) Held(kind string) *slotset.Set {
+	s := new(slotset.Set)
 	if k := m.kind(kind); k != nil {
 		s.Union(&k.held)
 		s.Union(&k.stopping)
@@ -358,8 +359,8 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 // handOffOrResume decides on stopped slots. It hands off those that the view's plan assigns
 // elsewhere and resumes the rest. Without a plan, or during shutdown, all resume. If no member may
 // own the kind, this node cannot be Up, and the tokens are dropped.
-func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slots.Set, states []SlotState) {
-	away := new(slots.Set)
+func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slotset.Set, states []SlotState) {
+	away := new(slotset.Set)
 	if m.hasPlan(k.table) && !m.view.Shutdown {
 		if !m.view.Hosted(k.name) {
 			k.table.clearHolders(s)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -115,7 +116,7 @@ func TestHandOffsDoNotSplit(t *testing.T) {
 		f := l.flight[0]
 		l.flight = l.flight[1:]
 		l.deliver([]inFlight{f})
-		for _, stop := range []*slots.Set{a.kind("room").stopping.First(1), slots.All()} {
+		for _, stop := range []*slotset.Set{a.kind("room").stopping.First(1), slotset.All()} {
 			_ = a.Step(l.now, Stopped{Kind: "room", Slots: stop}) // refused if nothing stops
 		}
 		l.drain("a")

@@ -3,6 +3,7 @@ package placement
 import (
 	"fmt"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -53,7 +54,7 @@ type (
 	// Issue gives the receiver the tokens of slots that nobody claimed.
 	Issue struct {
 		Kind  string
-		Slots *slots.Set
+		Slots *slotset.Set
 	}
 
 	// IssueAck acknowledges [Issue].
@@ -94,7 +95,7 @@ type (
 		Kind  string
 		Plan  uint32 // the number of the plan that moves the slots
 		Epoch Epoch  // under which the receiver will hold the slots
-		Slots *slots.Set
+		Slots *slotset.Set
 		Index uint32 // of this part, from 0
 		Count uint32 // of parts, at least 1
 		Data  []byte // this part of the packed state
@@ -135,7 +136,7 @@ type (
 // had since it entered the view.
 type Claim struct {
 	Kind    string
-	Slots   *slots.Set
+	Slots   *slotset.Set
 	Current []Span // the location or destination of the slots that it is still responsible for
 }
 

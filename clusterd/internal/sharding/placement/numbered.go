@@ -3,6 +3,8 @@ package placement
 import (
 	"strconv"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -22,8 +24,8 @@ func Numbered(n int) []string {
 }
 
 // numberedSlots returns the slots of n numbered entities.
-func numberedSlots(n int) *slots.Set {
-	set := new(slots.Set)
+func numberedSlots(n int) *slotset.Set {
+	set := new(slotset.Set)
 	for _, id := range Numbered(n) {
 		set.Add(slots.Of(id))
 	}
@@ -50,7 +52,7 @@ func spreadNumbered(plan, now [][]slots.Node, n int, hosts []slots.Member) {
 		slot := slots.Of(id)
 		set, own = append(set, slot), append(own, now[slot])
 	}
-	for i, to := range (slots.Planner{}).Plan(own, hosts) {
+	for i, to := range (slotplan.Planner{}).Plan(own, hosts) {
 		if from := plan[set[i]]; to[0] != from[0] {
 			plan[set[i]] = to
 			reassignUnnumbered(plan, now, numbered, to[0], from[0])
@@ -60,7 +62,7 @@ func spreadNumbered(plan, now [][]slots.Node, n int, hosts []slots.Member) {
 
 // reassignUnnumbered reassigns one slot without a numbered entity. It prefers one that the receiver
 // holds already.
-func reassignUnnumbered(plan, now [][]slots.Node, numbered *slots.Set, from, to slots.Node) {
+func reassignUnnumbered(plan, now [][]slots.Node, numbered *slotset.Set, from, to slots.Node) {
 	best := -1
 	for slot, where := range plan {
 		if where[0] != from || numbered.Has(uint16(slot)) {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -19,7 +20,7 @@ const pinLifetime = 20 * time.Second
 // per load period, and the message that passes that on to the coordinator.
 type Pins struct {
 	Kind  string
-	Slots *slots.Set
+	Slots *slotset.Set
 }
 
 // Refused reports the slots of a [Release] with KeepPinned that are pinned, and keep running.
@@ -31,7 +32,7 @@ func (Refused) input() {}
 
 // receivedPins is a member's pinned slots and when they were reported.
 type receivedPins struct {
-	slots *slots.Set
+	slots *slotset.Set
 	at    time.Time
 }
 
@@ -103,7 +104,7 @@ func (c *coordinator) handlePins(now time.Time, m *Machine, p *peer, b Pins) {
 }
 
 // pinsOf returns the slots that a member has recently reported as pinned for a kind.
-func (p *peer) pinsOf(now time.Time, kind string) (pinned slots.Set) {
+func (p *peer) pinsOf(now time.Time, kind string) (pinned slotset.Set) {
 	if r, ok := p.pins[kind]; ok && now.Sub(r.at) <= pinLifetime {
 		pinned = *r.slots
 	}
@@ -111,8 +112,8 @@ func (p *peer) pinsOf(now time.Time, kind string) (pinned slots.Set) {
 }
 
 // pinned returns the slots that are pinned on any member, for any of some kinds.
-func (c *coordinator) pinned(now time.Time, kinds []string) *slots.Set {
-	all := new(slots.Set)
+func (c *coordinator) pinned(now time.Time, kinds []string) *slotset.Set {
+	all := new(slotset.Set)
 	for _, p := range c.peers {
 		for _, kind := range kinds {
 			all.Union(new(p.pinsOf(now, kind)))
@@ -123,8 +124,8 @@ func (c *coordinator) pinned(now time.Time, kinds []string) *slots.Set {
 
 // displaced returns, for each of the peers, the slots that it has pinned and target assigns elsewhere, or nil if
 // there are none at all. If two members have pinned a slot for different kinds, the first kind counts.
-func (c *coordinator) displaced(now time.Time, kinds []string, target []Span) (byPeer []slots.Set) {
-	var seen slots.Set
+func (c *coordinator) displaced(now time.Time, kinds []string, target []Span) (byPeer []slotset.Set) {
+	var seen slotset.Set
 	for _, kind := range kinds {
 		for i, p := range c.peers {
 			s := p.pinsOf(now, kind)
@@ -136,7 +137,7 @@ func (c *coordinator) displaced(now time.Time, kinds []string, target []Span) (b
 				continue
 			}
 			if byPeer == nil {
-				byPeer = make([]slots.Set, len(c.peers))
+				byPeer = make([]slotset.Set, len(c.peers))
 			}
 			byPeer[i].Union(&s)
 		}
@@ -146,7 +147,7 @@ func (c *coordinator) displaced(now time.Time, kinds []string, target []Span) (b
 
 // keepPins changes a target so that the pinned slots of some kinds stay where they are. For each, its holder
 // gives away one of the substitutes instead, as long as it has any.
-func (m *Machine) keepPins(now time.Time, kinds []string, target []Span, substitutes *slots.Set) []Span {
+func (m *Machine) keepPins(now time.Time, kinds []string, target []Span, substitutes *slotset.Set) []Span {
 	displaced := m.coordinator.displaced(now, kinds, target)
 	if displaced == nil {
 		return target
@@ -169,12 +170,12 @@ func (m *Machine) keepPins(now time.Time, kinds []string, target []Span, substit
 // targetsAroundPins returns the target of each kind of a group. A pin applies to the whole group, so that the
 // kinds stay colocated. They differ only in slots that two members have pinned for different kinds.
 func (m *Machine) targetsAroundPins(now time.Time, group []string, target []Span) (targets [][]Span) {
-	substitutes := slots.All()
+	substitutes := slotset.All()
 	substitutes.Subtract(m.coordinator.pinned(now, group))
 	substitutes.Subtract(numberedSlots(m.view.numberedCount(group[0]))) // they are balanced separately
 	target = m.keepPins(now, group, target, substitutes)
 	for i := range group {
-		targets = append(targets, m.keepPins(now, group[i:i+1], target, new(slots.Set)))
+		targets = append(targets, m.keepPins(now, group[i:i+1], target, new(slotset.Set)))
 	}
 	return targets
 }

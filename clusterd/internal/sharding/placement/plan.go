@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -235,7 +236,7 @@ func (m *Machine) handleCorrection(b Correction) error {
 
 // Correction returns the [Correction] for a node that used a stale route to slots of a kind; false if
 // their homes are unknown.
-func (m *Machine) Correction(to member.Node, kind string, s *slots.Set) (Packet, bool) {
+func (m *Machine) Correction(to member.Node, kind string, s *slotset.Set) (Packet, bool) {
 	t := m.table(kind)
 	if t == nil {
 		return Packet{}, false

@@ -3,6 +3,7 @@ package placement
 import (
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -34,7 +35,7 @@ func TestDroppedSlotsIgnoreStaleRoutesToThisNode(t *testing.T) {
 	a := New(Config{Self: self, Kinds: l.kinds})
 	l.machines["a"], l.slow = a, "a"
 	l.enter("a", 1, "a")
-	stale, _ := a.Correction(self, "room", slots.All())
+	stale, _ := a.Correction(self, "room", slotset.All())
 	leaving := View{Number: 2, Leader: "a", Members: []Member{{Node: self, Status: member.Leaving, Kinds: l.kinds}}}
 	if err := a.Step(l.now, leaving); err != nil {
 		t.Fatal(err)

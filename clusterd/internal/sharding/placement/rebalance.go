@@ -3,7 +3,8 @@ package placement
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/loadbalance"
+	"github.com/pando-go/pando/clusterd/internal/sharding/loadbalance"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -90,7 +91,7 @@ func (m *Machine) estimateLoad(now time.Time, group []string, target []Span) []u
 				}
 				continue
 			}
-			rest, hot := u.Total, new(slots.Set)
+			rest, hot := u.Total, new(slotset.Set)
 			for _, l := range u.Hot {
 				load[l.Slot%slots.Count] += uint64(l.Messages)
 				rest -= min(rest, uint64(l.Messages))
@@ -120,8 +121,8 @@ func unitsOf(target []Span) [][]slots.Node {
 }
 
 // slotsOf returns the slots that target assigns to n.
-func slotsOf(n member.Node, target []Span) *slots.Set {
-	s := new(slots.Set)
+func slotsOf(n member.Node, target []Span) *slotset.Set {
+	s := new(slotset.Set)
 	for _, r := range target {
 		if r.Node == n {
 			s.AddRange(r.First, r.Last)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -77,7 +78,7 @@ func assignOrphans(plan [][]slots.Node, orphaned []bool, newest []slots.Member, 
 			units, index = append(units, nil), append(index, slot)
 		}
 	}
-	for i, to := range (slots.Planner{}).Plan(units, newest) {
+	for i, to := range (slotplan.Planner{}).Plan(units, newest) {
 		if units[i] == nil && room[to[0]] > 0 {
 			plan[index[i]] = to
 			room[to[0]]--

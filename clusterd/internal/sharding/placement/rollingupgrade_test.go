@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -21,7 +22,7 @@ type rolling struct {
 // plan follows the plan of the present view.
 func (r *rolling) plan() {
 	r.t.Helper()
-	next := slots.Planner{}.Plan(r.now, r.view.Hosts("room"))
+	next := slotplan.Planner{}.Plan(r.now, r.view.Hosts("room"))
 	r.view.adjustForUpgrade("room", r.now, next)
 	for slot := range next {
 		if len(r.now[slot]) > 0 && next[slot][0] != r.now[slot][0] {

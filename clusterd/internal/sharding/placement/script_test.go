@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -185,7 +186,7 @@ func (l *lab) pass() {
 func slotOf(t *testing.T, list []inFlight, fits func(uint16) bool) uint16 {
 	t.Helper()
 	for _, f := range list {
-		set := new(slots.Set)
+		set := new(slotset.Set)
 		switch b := f.msg.Body.(type) {
 		case Part:
 			set = b.Slots
@@ -354,7 +355,7 @@ func TestIncompleteHandOffOfRemovedNodeFreesItsBytes(t *testing.T) {
 	y := l.machines["y"]
 	y.cfg.Limit = 100
 	firstPart := func(from string, id uint64, size int) error {
-		part := Part{ID: id, Kind: "room", Epoch: issueEpoch(y.view.Number) + 1, Slots: slots.SetOf(uint16(id)), Count: 2, Data: make([]byte, size)}
+		part := Part{ID: id, Kind: "room", Epoch: issueEpoch(y.view.Number) + 1, Slots: slotset.SetOf(uint16(id)), Count: 2, Data: make([]byte, size)}
 		return y.handlePart(l.now, labNode(from), part)
 	}
 	l.enter("y", 1, "z", "x", "y")
@@ -578,7 +579,7 @@ func FuzzStep(f *testing.F) {
 }
 
 func fuzzInput(op, a, b, c byte) Input {
-	set := slots.SetOf(uint16(a)*64, uint16(b))
+	set := slotset.SetOf(uint16(a)*64, uint16(b))
 	spans := []Span{{uint16(a), uint16(a) + uint16(b), labNode("y"), Epoch(c) << 18}}
 	whole := []Span{{0, slots.Count - 1, labNode([]string{"x", "y"}[a%2]), 0}}
 	bodies := []Body{
@@ -705,12 +706,12 @@ func TestSlotThatStaysIsMadeKnown(t *testing.T) {
 		l.enter("y", 3, "x", "y")
 		l.settle()
 		m := l.machines[slow]
-		if err := m.Step(l.now, Stopped{Kind: "room", Slots: slots.All()}); err != nil {
+		if err := m.Step(l.now, Stopped{Kind: "room", Slots: slotset.All()}); err != nil {
 			t.Fatal(err)
 		}
 		l.drain(slow)
 		l.settle()
-		if x, y := l.machines["x"].table("room").spans(slots.All()), l.machines["y"].table("room").spans(slots.All()); !slices.Equal(x, y) {
+		if x, y := l.machines["x"].table("room").spans(slotset.All()), l.machines["y"].table("room").spans(slotset.All()); !slices.Equal(x, y) {
 			t.Errorf("after %s has stopped its slots, the tables are\n%v and\n%v", slow, x, y)
 		}
 	}

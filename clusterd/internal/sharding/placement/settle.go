@@ -1,6 +1,6 @@
 package placement
 
-import "github.com/pando-go/pando/clusterd/slots"
+import "github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 
 // Slots that have come with a hand-off stay until they have settled: no member uses their old routes any more,
 // and the messages on those have arrived. Otherwise a message could still be under way by the home before the last,
@@ -9,7 +9,7 @@ import "github.com/pando-go/pando/clusterd/slots"
 // Settle is an action: the shell has all members open their routes to the slots. It answers with [Settled].
 type Settle struct {
 	Kind  string
-	Slots *slots.Set
+	Slots *slotset.Set
 }
 
 // Settled is an input: the slots of a [Settle] may move again.

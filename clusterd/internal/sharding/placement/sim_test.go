@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/swarm"
@@ -64,7 +65,7 @@ type simNode struct {
 	dead    bool
 	wake    time.Time // when its Tick is due
 	values  map[string]map[uint16]int
-	stopped map[string]*slots.Set // asked to stop, not reported yet
+	stopped map[string]*slotset.Set // asked to stop, not reported yet
 }
 
 type event struct {
@@ -142,9 +143,9 @@ func (s *sim) start(address string, kinds ...string) *simNode {
 		}
 	}
 	n := &simNode{Node: member.Node{Address: address, UID: uid}, kinds: kinds,
-		values: map[string]map[uint16]int{}, stopped: map[string]*slots.Set{}}
+		values: map[string]map[uint16]int{}, stopped: map[string]*slotset.Set{}}
 	for _, kind := range kinds {
-		n.values[kind], n.stopped[kind] = map[uint16]int{}, new(slots.Set)
+		n.values[kind], n.stopped[kind] = map[uint16]int{}, new(slotset.Set)
 	}
 	n.m = New(Config{Self: n.Node, Kinds: kinds, Limit: 2 << 20, Moves: s.moves, Rebalance: time.Second, sameEpoch: s.sameEpoch})
 	s.nodes = append(s.nodes, n)
@@ -305,7 +306,7 @@ func (s *sim) do(n *simNode, a Action) {
 		}
 		n.stopped[a.Kind].Union(a.Slots)
 		// In one go or in two, each in its time.
-		half := new(slots.Set)
+		half := new(slotset.Set)
 		for slot := range a.Slots.Slots() {
 			if s.rnd.IntN(2) == 0 {
 				half.Add(slot)
@@ -313,7 +314,7 @@ func (s *sim) do(n *simNode, a Action) {
 		}
 		rest := a.Slots.Clone()
 		rest.Subtract(half)
-		for _, part := range []*slots.Set{half, rest} {
+		for _, part := range []*slotset.Set{half, rest} {
 			s.after(s.within(50*time.Millisecond), func() { s.stop(n, a.Kind, part) })
 		}
 	case Settle:
@@ -361,7 +362,7 @@ func (s *sim) run(n *simNode, a Run) {
 	}
 }
 
-func (s *sim) stop(n *simNode, kind string, part *slots.Set) {
+func (s *sim) stop(n *simNode, kind string, part *slotset.Set) {
 	if n.dead || part.Empty() {
 		return
 	}
@@ -401,7 +402,7 @@ func (s *sim) check(changed *simNode) {
 // kind is spread evenly over its hosts, and everybody knows where.
 func (s *sim) settled() {
 	for _, kind := range simKinds {
-		all := new(slots.Set)
+		all := new(slotset.Set)
 		var held, numbered []int
 		for _, n := range s.live() {
 			if n.m.view.Number != s.view.Number || s.view.Find(n.Node) == nil {
@@ -427,7 +428,7 @@ func (s *sim) settled() {
 		if slices.Max(numbered)-slices.Min(numbered) > 1 {
 			s.fail("%s: hosts have %v numbered entities, want a difference of 1 at most", kind, numbered)
 		}
-		if !all.Equal(slots.All()) {
+		if !all.Equal(slotset.All()) {
 			s.fail("%s: %d slots are somewhere, want all", kind, all.Len())
 		}
 	}
@@ -449,7 +450,7 @@ func (s *sim) numbered(n *simNode, kind string) (sum int) {
 }
 
 // known checks that all members, hosts or not, know that n holds its slots.
-func (s *sim) known(n *simNode, kind string, held *slots.Set) {
+func (s *sim) known(n *simNode, kind string, held *slotset.Set) {
 	for _, o := range s.live() {
 		if s.view.Find(o.Node) == nil {
 			continue
@@ -505,7 +506,7 @@ func (s *sim) randomChange() {
 // unpin reports that the entities that could not move have stopped.
 func (s *sim) unpin(n *simNode, kind string) {
 	if slices.Contains(s.live(), n) {
-		_ = n.m.Step(s.now, Pins{kind, new(slots.Set)})
+		_ = n.m.Step(s.now, Pins{kind, new(slotset.Set)})
 		s.drain(n)
 	}
 }

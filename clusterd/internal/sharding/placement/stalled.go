@@ -1,7 +1,7 @@
 package placement
 
 import (
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -9,7 +9,7 @@ import (
 // repeats it until it reports the slots as [Stopped].
 type Stalled struct {
 	Kind  string
-	Slots *slots.Set
+	Slots *slotset.Set
 	// AtBarrier means that the entities have stopped, but their last messages are slow to arrive. It is
 	// reported only once.
 	AtBarrier bool

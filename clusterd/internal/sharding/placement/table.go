@@ -3,6 +3,7 @@ package placement
 import (
 	"iter"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -28,8 +29,8 @@ type table struct {
 	// These identify the plan that target comes from. planView is 0 before the first plan.
 	planView       uint64
 	planNumber     uint32
-	owned          slots.Set // the slots whose target is this node
-	completionSent bool      // the coordinator was told that this node has completed the plan
+	owned          slotset.Set // the slots whose target is this node
+	completionSent bool        // the coordinator was told that this node has completed the plan
 
 	dirty bool // it is in Machine.dirtyTables
 }
@@ -54,12 +55,12 @@ func (t *table) lookup(slot uint16) (member.Node, Epoch) {
 }
 
 // merge applies a span to the slots for which it is newer than the table, and returns those slots.
-func (t *table) merge(r Span, v *View) *slots.Set {
+func (t *table) merge(r Span, v *View) *slotset.Set {
 	node := r.Node
 	if v.Find(node) == nil {
 		node = member.Node{}
 	}
-	changed := new(slots.Set)
+	changed := new(slotset.Set)
 	i := t.nodeIndex(node)
 	for slot := int(r.First); slot <= int(r.Last); slot++ {
 		if e := t.epoch[slot]; e < r.Epoch || e == r.Epoch && t.holder[slot] == 0 && i != 0 {
@@ -72,7 +73,7 @@ func (t *table) merge(r Span, v *View) *slots.Set {
 
 // prune forgets the holders that are not members any more and returns what they held. It renumbers the
 // remaining nodes, so that the list does not grow.
-func (t *table) prune(v *View) *slots.Set {
+func (t *table) prune(v *View) *slotset.Set {
 	old := t.nodes
 	t.nodes, t.index = make([]member.Node, 1), map[member.Node]uint16{{}: 0}
 	renamed := make([]uint16, len(old))
@@ -81,7 +82,7 @@ func (t *table) prune(v *View) *slots.Set {
 			renamed[i] = t.nodeIndex(n)
 		}
 	}
-	gone := new(slots.Set)
+	gone := new(slotset.Set)
 	for slot := range t.holder {
 		was := t.holder[slot]
 		t.holder[slot], t.target[slot] = renamed[was], renamed[t.target[slot]]
@@ -93,14 +94,14 @@ func (t *table) prune(v *View) *slots.Set {
 }
 
 // clearHolders records that the slots have no holder.
-func (t *table) clearHolders(s *slots.Set) {
+func (t *table) clearHolders(s *slotset.Set) {
 	for slot := range s.Slots() {
 		t.holder[slot] = 0
 	}
 }
 
 // spans returns the known holders of the slots in s.
-func (t *table) spans(s *slots.Set) []Span {
+func (t *table) spans(s *slotset.Set) []Span {
 	var list []Span
 	for first, last := range runs(s, &t.holder, &t.epoch) {
 		if t.holder[first] != 0 {
@@ -113,7 +114,7 @@ func (t *table) spans(s *slots.Set) []Span {
 
 // runs iterates over the longest ranges of s in which all slots have the same node and epoch. It
 // yields the first and the last slot of each.
-func runs(s *slots.Set, node *[slots.Count]uint16, epoch *[slots.Count]Epoch) iter.Seq2[uint16, uint16] {
+func runs(s *slotset.Set, node *[slots.Count]uint16, epoch *[slots.Count]Epoch) iter.Seq2[uint16, uint16] {
 	return func(yield func(first, last uint16) bool) {
 		for first, end := range s.Ranges() {
 			for slot := first; slot <= end; slot++ {

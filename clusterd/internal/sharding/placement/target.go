@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -56,7 +57,7 @@ func (m *Machine) targetOf(group []string) []Span {
 // plan returns where the slots of a kind that is hosted ought to be. now is where they are.
 func (v *View) plan(kind string, now [][]slots.Node, rolling bool) [][]slots.Node {
 	hosts := v.Hosts(kind)
-	plan := slots.Planner{}.Plan(now, hosts)
+	plan := slotplan.Planner{}.Plan(now, hosts)
 	spreadNumbered(plan, now, v.numberedCount(kind), hosts)
 	if rolling {
 		v.adjustForUpgrade(kind, now, plan)
@@ -77,7 +78,7 @@ func (v *View) Preview(kind string, now [][]slots.Node, join []slots.Member, lea
 	if !next.Hosted(kind) {
 		return nil
 	}
-	return slots.Movements(now, next.plan(kind, now, true))
+	return slotplan.Movements(now, next.plan(kind, now, true))
 }
 
 // spans converts a plan to the form in which it is sent.

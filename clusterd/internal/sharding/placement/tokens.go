@@ -1,6 +1,7 @@
 package placement
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -11,28 +12,28 @@ type tokens struct {
 	table *table
 	// A slot in custody is in exactly one of held, stopping and the slots of
 	// the outgoing hand-offs of this kind.
-	held     slots.Set // runs here
-	stopping slots.Set // the shell was asked to stop it
-	stalled  slots.Set // the part of stopping that was reported as [Stalled]
-	pinned   slots.Set // as the shell last reported: see [Pins]
+	held     slotset.Set // runs here
+	stopping slotset.Set // the shell was asked to stop it
+	stalled  slotset.Set // the part of stopping that was reported as [Stalled]
+	pinned   slotset.Set // as the shell last reported: see [Pins]
 	// unconfirmed is a part of held: the former holder may not know yet that
 	// it arrived, so it must not move on.
-	unconfirmed slots.Set
+	unconfirmed slotset.Set
 	// unsettled is a part of held that waits for [Settled]. settling is set while a [Settle] is unanswered.
-	unsettled slots.Set
+	unsettled slotset.Set
 	settling  bool
 	// early is the part of held that arrived under a plan that this node has not received yet. earlyPlan is
 	// the highest number of such a plan. These slots must stay, although the current plan would send them
 	// back.
-	early          slots.Set
+	early          slotset.Set
 	earlyPlan      uint32
-	claimed        slots.Set // in custody at any time since this view began
-	moveLimit      int       // slots that may be on their way at a time
-	dropLimit      int       // replaces moveLimit if no member can take the slots over
-	extraMoves     int       // allowed beyond moveLimit, where round trips are long
-	stallMoves     int       // allowed beyond moveLimit, because slots have stalled in a leave or it is in a [Hurry]
-	inTransit      int       // slots in outgoing hand-offs
-	remainingMoves int       // the value last reported in [Progress]
+	claimed        slotset.Set // in custody at any time since this view began
+	moveLimit      int         // slots that may be on their way at a time
+	dropLimit      int         // replaces moveLimit if no member can take the slots over
+	extraMoves     int         // allowed beyond moveLimit, where round trips are long
+	stallMoves     int         // allowed beyond moveLimit, because slots have stalled in a leave or it is in a [Hurry]
+	inTransit      int         // slots in outgoing hand-offs
+	remainingMoves int         // the value last reported in [Progress]
 	// epoch is the highest epoch under which this node has held or handed off each slot. The table's epoch
 	// may be higher, since it includes tokens that are still in transit.
 	epoch *[slots.Count]Epoch
@@ -43,7 +44,7 @@ func newTokens(t *table, moveLimit int) *tokens {
 }
 
 // custody returns the slots that are held, stopping or in transit from here.
-func (k *tokens) custody(out []*outgoingHandOff) *slots.Set {
+func (k *tokens) custody(out []*outgoingHandOff) *slotset.Set {
 	s := k.held.Clone()
 	s.Union(&k.stopping)
 	for _, t := range out {
@@ -58,7 +59,7 @@ func (k *tokens) custody(out []*outgoingHandOff) *slots.Set {
 func (k *tokens) moving() int { return k.stopping.Len() + k.inTransit }
 
 // hasSeenEpoch reports whether epoch e, or a higher one, was seen for each of the slots.
-func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
+func (k *tokens) hasSeenEpoch(s *slotset.Set, e Epoch) bool {
 	for slot := range s.Slots() {
 		if k.epoch[slot] < e {
 			return false
@@ -69,8 +70,8 @@ func (k *tokens) hasSeenEpoch(s *slots.Set, e Epoch) bool {
 
 // droppedAmong returns the slots of s that were here under epoch e or a later one, and no longer are. Others may
 // not know that yet.
-func (k *tokens) droppedAmong(s *slots.Set, e Epoch) *slots.Set {
-	dropped := new(slots.Set)
+func (k *tokens) droppedAmong(s *slotset.Set, e Epoch) *slotset.Set {
+	dropped := new(slotset.Set)
 	for slot := range s.Slots() {
 		if k.epoch[slot] >= e && !k.held.Has(slot) && !k.stopping.Has(slot) {
 			dropped.Add(slot)
@@ -92,8 +93,8 @@ func (k *tokens) expectsTokens(self member.Node) bool {
 
 // acquire makes this node the holder of slots under epoch e, except those for which it has seen that epoch
 // or a higher one. It returns what it acquired.
-func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
-	got := new(slots.Set)
+func (m *Machine) acquire(k *tokens, s *slotset.Set, e Epoch) *slotset.Set {
+	got := new(slotset.Set)
 	for slot := range s.Slots() {
 		if k.epoch[slot] < e {
 			k.epoch[slot] = e
@@ -108,7 +109,7 @@ func (m *Machine) acquire(k *tokens, s *slots.Set, e Epoch) *slots.Set {
 }
 
 // routeToSelf writes into the table that slots are here.
-func (m *Machine) routeToSelf(k *tokens, s *slots.Set) {
+func (m *Machine) routeToSelf(k *tokens, s *slotset.Set) {
 	var spans []Span
 	for first, last := range runs(s, &k.table.holder, k.epoch) {
 		spans = AppendSpan(spans, Span{first, last, m.cfg.Self, k.epoch[first]})
@@ -124,7 +125,7 @@ func (m *Machine) resetClaims() {
 }
 
 // filterStates returns the state of the slots in s.
-func filterStates(states []SlotState, s *slots.Set) []SlotState {
+func filterStates(states []SlotState, s *slotset.Set) []SlotState {
 	var list []SlotState
 	for _, c := range states {
 		if s.Has(c.Slot) {

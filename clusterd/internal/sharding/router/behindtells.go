@@ -3,7 +3,7 @@ package router
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // A Terminated and the reply to an AskThen go straight to the entity's actor. The earlier tells of their sender go
@@ -92,7 +92,7 @@ func (t *Tokens) confirmOpen(s *slot, address string) bool {
 	s.openOn[address] = false
 	ctx, openOn := t.waits.Load().ctx, s.openOn
 	go func() {
-		set := slots.SetOf(s.slot)
+		set := slotset.SetOf(s.slot)
 		t.awaitFormerHomes(ctx, s.kind, set)
 		if m := t.View().MemberAt(address); m != nil {
 			t.ask(ctx, m.Node, openID, t.describe(s.kind, set))
@@ -105,7 +105,7 @@ func (t *Tokens) confirmOpen(s *slot, address string) bool {
 }
 
 // markSettled is called once the messages that any member has held for the slots have arrived.
-func (t *Tokens) markSettled(kind string, set *slots.Set) {
+func (t *Tokens) markSettled(kind string, set *slotset.Set) {
 	for number := range set.Slots() {
 		sh := t.shard(key{kind, number})
 		sh.Lock()

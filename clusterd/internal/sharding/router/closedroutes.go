@@ -8,6 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -71,7 +72,7 @@ func (t *Tokens) startOpening(kind string, rt *route) {
 	ctx := t.waits.Load().ctx
 	go func() {
 		defer rt.closed.opening.Store(false) // further slots may be getting this route during the scan
-		set, closed := new(slots.Set), map[uint16]*route{}
+		set, closed := new(slotset.Set), map[uint16]*route{}
 		for slot := range uint16(slots.Count) {
 			if rt.table.routes[slot].Load() == rt {
 				set.Add(slot)
@@ -83,7 +84,7 @@ func (t *Tokens) startOpening(kind string, rt *route) {
 }
 
 // closedRoutes returns the routes of those slots that can be opened.
-func (t *Tokens) closedRoutes(kind string, set *slots.Set) map[uint16]*route {
+func (t *Tokens) closedRoutes(kind string, set *slotset.Set) map[uint16]*route {
 	closed := map[uint16]*route{}
 	for slot := range set.Slots() {
 		if rt := t.table.lookup(key{kind, slot}); rt.isClosed() && !t.awaitsToken(rt) {
@@ -96,7 +97,7 @@ func (t *Tokens) closedRoutes(kind string, set *slots.Set) map[uint16]*route {
 // open opens the closed routes of slots, and releases their messages. It first waits until this node's messages
 // on the previous routes have reached the new home, and until arrival returns.
 func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route, arrival func()) {
-	set := slots.SetOf(slices.Collect(maps.Keys(closed))...)
+	set := slotset.SetOf(slices.Collect(maps.Keys(closed))...)
 	var waits sync.WaitGroup
 	waits.Go(arrival)
 	t.awaitSenders(ctx, kind, set)
@@ -106,7 +107,7 @@ func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route
 			oldHomes.add(previous.to, slot)
 		}
 	}
-	oldHomes.each(func(home member.Node, moved *slots.Set) {
+	oldHomes.each(func(home member.Node, moved *slotset.Set) {
 		if t.View().Find(home) != nil && barrier.Flush(ctx, t.sys, home.Address) == nil {
 			t.ask(ctx, home, forwardedID, t.describe(kind, moved))
 		}
@@ -125,7 +126,7 @@ func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route
 
 // awaitSenders waits until no local sender is on its way to the send queue with a message for the slots, and
 // reports whether that was so before ctx ended.
-func (t *Tokens) awaitSenders(ctx context.Context, kind string, set *slots.Set) bool {
+func (t *Tokens) awaitSenders(ctx context.Context, kind string, set *slotset.Set) bool {
 	table := t.table.find(kind)
 	return table == nil || pollEach(ctx, slices.Collect(set.Slots()), func(slot uint16) bool {
 		return table.senders[slot].Load() == 0 || !table.routes[slot].Load().isClosed()
@@ -134,7 +135,7 @@ func (t *Tokens) awaitSenders(ctx context.Context, kind string, set *slots.Set) 
 
 // awaitArrival waits until the home that rt names has what the former home held for the slots. A sender that has
 // moved here may have left messages there.
-func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slots.Set, rt *route) {
+func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slotset.Set, rt *route) {
 	if rt.to.Address == t.self {
 		t.awaitFormerHomes(ctx, kind, set)
 	} else {
@@ -143,12 +144,12 @@ func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slots.Set, 
 }
 
 // awaitFormerHomes waits until this node has what the senders of hand-offs held for the slots.
-func (t *Tokens) awaitFormerHomes(ctx context.Context, kind string, set *slots.Set) {
+func (t *Tokens) awaitFormerHomes(ctx context.Context, kind string, set *slotset.Set) {
 	homes := slotsByNode{}
 	for slot, rt := range t.closedRoutes(kind, set) { // order: sets
 		homes.add(rt.closed.from, slot)
 	}
-	homes.each(func(home member.Node, moved *slots.Set) { t.ask(ctx, home, forwardedID, t.describe(kind, moved)) })
+	homes.each(func(home member.Node, moved *slotset.Set) { t.ask(ctx, home, forwardedID, t.describe(kind, moved)) })
 }
 
 // handleSettle has all members open their routes to slots that have come here. The slots may then move again,
@@ -183,24 +184,24 @@ func (t *Tokens) handleSettle(a placement.Settle) {
 }
 
 // awaitSendersBriefly is awaitSenders for a move, which must not wait for a codec that hangs.
-func (t *Tokens) awaitSendersBriefly(ctx context.Context, kind string, set *slots.Set) bool {
+func (t *Tokens) awaitSendersBriefly(ctx context.Context, kind string, set *slotset.Set) bool {
 	ctx, cancel := context.WithTimeout(ctx, barrier.Timeout)
 	defer cancel()
 	return t.awaitSenders(ctx, kind, set)
 }
 
 // slotsByNode groups slots, so that each node gets one request.
-type slotsByNode map[member.Node]*slots.Set
+type slotsByNode map[member.Node]*slotset.Set
 
 func (m slotsByNode) add(n member.Node, slot uint16) {
 	if m[n] == nil {
-		m[n] = new(slots.Set)
+		m[n] = new(slotset.Set)
 	}
 	m[n].Add(slot)
 }
 
 // each calls f for all nodes concurrently, and waits for the calls.
-func (m slotsByNode) each(f func(member.Node, *slots.Set)) {
+func (m slotsByNode) each(f func(member.Node, *slotset.Set)) {
 	var calls sync.WaitGroup
 	for n, set := range m { // order: concurrent
 		calls.Go(func() { f(n, set) })

@@ -3,7 +3,7 @@ package router
 import (
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -11,7 +11,7 @@ import (
 // flight before the first correction arrives, so each node is told once a Tick.
 type corrections struct {
 	mu      sync.Mutex
-	pending map[correction]*slots.Set
+	pending map[correction]*slotset.Set
 }
 
 type correction struct {
@@ -30,13 +30,13 @@ func (c *corrections) add(origin uint32, k key) bool {
 	defer c.mu.Unlock()
 	at := correction{origin, k.kind}
 	if c.pending == nil {
-		c.pending = map[correction]*slots.Set{}
+		c.pending = map[correction]*slotset.Set{}
 	}
 	if c.pending[at] == nil {
 		if len(c.pending) >= maxCorrections {
 			return false
 		}
-		c.pending[at] = new(slots.Set)
+		c.pending[at] = new(slotset.Set)
 	}
 	c.pending[at].Add(k.slot)
 	return len(c.pending) == 1
@@ -44,7 +44,7 @@ func (c *corrections) add(origin uint32, k key) bool {
 
 // TakeCorrections calls f for each node and kind whose messages came by a stale route since the last
 // call.
-func (t *Tokens) TakeCorrections(f func(to member.Node, kind string, s *slots.Set)) {
+func (t *Tokens) TakeCorrections(f func(to member.Node, kind string, s *slotset.Set)) {
 	t.corrections.mu.Lock()
 	list := t.corrections.pending
 	t.corrections.pending = nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 )
 
@@ -131,7 +132,7 @@ func (t *Tokens) restoreEntities(s *slot, movedState *placement.SlotState) {
 // handleRelease stops the entities of slots for a hand-off. Their messages are buffered from now
 // on.
 func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
-	out := &placement.Stopped{Kind: a.Kind, Slots: new(slots.Set)}
+	out := &placement.Stopped{Kind: a.Kind, Slots: new(slotset.Set)}
 	var busy []*slot
 	var pinned []uint16
 	host, entities, now := t.kinds[a.Kind], 0, time.Now()
@@ -164,7 +165,7 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 		sh.Unlock()
 	}
 	if len(pinned) > 0 {
-		t.cfg.SlotsRefused(placement.Refused{Kind: a.Kind, Slots: slots.SetOf(pinned...)})
+		t.cfg.SlotsRefused(placement.Refused{Kind: a.Kind, Slots: slotset.SetOf(pinned...)})
 	}
 	t.moveEach(entities > largeMoveEntities, busy, (*slot).stopForHandOff)
 	if len(busy) > 0 {
@@ -174,7 +175,7 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 	if host.hasStopped.Load() && !out.Slots.Empty() {
 		// The last messages of a passivated entity may still be in transit.
 		t.cfg.SlotsStopped(placement.Stopped{Kind: a.Kind, Slots: out.Slots, States: out.States})
-		out.Slots, out.States = new(slots.Set), nil
+		out.Slots, out.States = new(slotset.Set), nil
 	}
 	return out
 }
@@ -212,7 +213,7 @@ func (q *queue) stopForHandOff() {
 
 // reportStopped tells the machine that a slot is ready to move.
 func (t *Tokens) reportStopped(s *slot, states []placement.SlotState) {
-	t.cfg.SlotsStopped(placement.Stopped{Kind: s.kind, Slots: slots.SetOf(s.slot), States: states})
+	t.cfg.SlotsStopped(placement.Stopped{Kind: s.kind, Slots: slotset.SetOf(s.slot), States: states})
 }
 
 // tryFinishClosing puts a closing slot in transit if its last entity has stopped, and returns its
@@ -268,7 +269,7 @@ func (t *Tokens) handleForward(a placement.Forward) {
 }
 
 // dropSlots stops those of the listed slots that are here, since their tokens are lost.
-func (t *Tokens) dropSlots(name string, list *slots.Set) {
+func (t *Tokens) dropSlots(name string, list *slotset.Set) {
 	host := t.kinds[name]
 	var lost []*slot
 	for number := range list.Slots() {

@@ -5,21 +5,22 @@ import (
 	"testing/synctest"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // releaseEndings are the actions that can follow the release of all slots.
 var releaseEndings = map[string]placement.Action{
-	"Forward": placement.Forward{Kind: "counter", Slots: slots.All()},
-	"Drop":    placement.Drop{Kind: "counter", Slots: slots.All()},
+	"Forward": placement.Forward{Kind: "counter", Slots: slotset.All()},
+	"Drop":    placement.Drop{Kind: "counter", Slots: slotset.All()},
 }
 
 // releaseAndRegain gives up all slots, and runs them again.
 func (a *alone) releaseAndRegain(ending placement.Action) {
-	a.Apply(placement.Release{Kind: "counter", Slots: slots.All()})
+	a.Apply(placement.Release{Kind: "counter", Slots: slotset.All()})
 	a.Apply(ending)
-	a.Apply(placement.Run{Kind: "counter", Slots: slots.All()})
+	a.Apply(placement.Run{Kind: "counter", Slots: slotset.All()})
 }
 
 func BenchmarkMoveUnusedSlots(b *testing.B) {
@@ -46,7 +47,7 @@ func TestMovingUnusedSlotsAllocatesNothingPerSlot(t *testing.T) {
 func TestUnusedSlotReportsItsState(t *testing.T) {
 	for name, ending := range releaseEndings {
 		a := newAlone(t, Options{}, 0)
-		release, run := placement.Release{Kind: "counter", Slots: slots.All()}, placement.Run{Kind: "counter", Slots: slots.All()}
+		release, run := placement.Release{Kind: "counter", Slots: slotset.All()}, placement.Run{Kind: "counter", Slots: slotset.All()}
 		for i, step := range []struct {
 			action        placement.Action
 			local, moving bool
@@ -78,9 +79,9 @@ func TestUnusedSlotBuffersMessagesInTransit(t *testing.T) {
 				t.Errorf("%s: %d messages wait and %d were forwarded, want %d and %d", when, w, f, waiting, forwarded)
 			}
 		}
-		a.Apply(placement.Release{Kind: "counter", Slots: slots.All()})
+		a.Apply(placement.Release{Kind: "counter", Slots: slotset.All()})
 		a.tell(1)
-		a.Apply(placement.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: "there:1", UID: 2}, Epoch: 2})
+		a.Apply(placement.Route{Kind: "counter", Slots: slotset.All(), To: member.Node{Address: "there:1", UID: 2}, Epoch: 2})
 		a.tell(2)
 		want("in transit", 2, 0)
 		a.Apply(releaseEndings["Forward"])

@@ -8,7 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/mailbox"
 )
 
@@ -165,7 +165,7 @@ func (t *Tokens) Reset(ctx context.Context) error {
 	t.waits.Load().cancel()
 	defer t.waits.Store(newWaits())
 	for name := range t.kinds { // order: kinds do not matter to each other
-		t.dropSlots(name, slots.All())
+		t.dropSlots(name, slotset.All())
 	}
 	t.table.retainKinds(nil)
 	err := t.awaitEntitiesStopped(ctx)

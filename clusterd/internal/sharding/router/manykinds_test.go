@@ -7,7 +7,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // BenchmarkManyKinds: what is done for each kind takes ten times as long for ten times the kinds,
@@ -27,7 +27,7 @@ func BenchmarkManyKinds(b *testing.B) {
 		}},
 		{"Drop", func(t *Tokens) { // a slot that is not here, so that each round finds the same
 			for name := range t.kinds {
-				t.Apply(placement.Drop{Kind: name, Slots: slots.SetOf(used)})
+				t.Apply(placement.Drop{Kind: name, Slots: slotset.SetOf(used)})
 			}
 		}},
 	} {

@@ -4,7 +4,7 @@ import (
 	"reflect"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // isPinned reports whether a move might discard the state of an entity in the slot. It judges by the
@@ -59,7 +59,7 @@ func (s Subscriber) NoteSubscription() {
 func (t *Tokens) Pins() (all []placement.Pins) {
 	pinned := t.filterSlotsByKind((*slot).isPinned)
 	for _, kind := range t.Kinds() {
-		set := new(slots.Set)
+		set := new(slotset.Set)
 		for _, s := range pinned[kind] {
 			set.Add(s.slot)
 		}

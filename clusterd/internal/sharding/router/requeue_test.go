@@ -8,8 +8,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
-	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -24,8 +24,8 @@ func TestLongMailboxIsRequeuedInOneCopy(t *testing.T) {
 		a, unblock := newAlone(t, Options{}, 0), make(chan struct{})
 		blocked := actor.Func(func(*actor.Context[int], int) error { <-unblock; return nil })
 		Host(a.Tokens, actor.NewKind("blocked", func(string) actor.Behavior[int] { return blocked() }), Options{})
-		a.Apply(placement.Route{Kind: "blocked", Slots: slots.All(), To: member.Node{Address: "here:1", UID: 1}, Epoch: 1})
-		a.Apply(placement.Run{Kind: "blocked", Slots: slots.All()})
+		a.Apply(placement.Route{Kind: "blocked", Slots: slotset.All(), To: member.Node{Address: "here:1", UID: 1}, Epoch: 1})
+		a.Apply(placement.Run{Kind: "blocked", Slots: slotset.All()})
 		to := target{kind: "blocked", id: "busy"}
 		a.route(to, 0)
 		synctest.Wait()
@@ -35,7 +35,7 @@ func TestLongMailboxIsRequeuedInOneCopy(t *testing.T) {
 
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		a.Apply(placement.Release{Kind: "blocked", Slots: slots.All()})
+		a.Apply(placement.Release{Kind: "blocked", Slots: slotset.All()})
 		synctest.Wait()
 		close(unblock)
 		<-a.closed

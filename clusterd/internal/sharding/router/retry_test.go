@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -24,8 +24,8 @@ func TestTellsToAnEntityThatCannotStart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		a := newAlone(t, Options{}, 0)
 		Host(a.Tokens, actor.NewKind("broken", func(string) actor.Behavior[int] { return new(broken) }), Options{})
-		a.Apply(placement.Route{Kind: "broken", Slots: slots.All(), To: member.Node{Address: a.self, UID: 1}, Epoch: 1})
-		a.Apply(placement.Run{Kind: "broken", Slots: slots.All()})
+		a.Apply(placement.Route{Kind: "broken", Slots: slotset.All(), To: member.Node{Address: a.self, UID: 1}, Epoch: 1})
+		a.Apply(placement.Run{Kind: "broken", Slots: slotset.All()})
 		ref := actor.EntityRef[int](a.sys, "broken", "x")
 		if _, err := actor.Ask[int](t.Context(), ref.With(1)); !errors.Is(err, ErrNotStarted) {
 			t.Fatalf("got %v, want %v", err, ErrNotStarted)

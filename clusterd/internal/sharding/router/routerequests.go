@@ -9,8 +9,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/internal/sharding/wire"
-	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -31,7 +31,7 @@ type requestProcess struct{ ProcessFunc }
 func (requestProcess) SuppressDeadLetter() {}
 
 // describe returns this node's routes to slots.
-func (t *Tokens) describe(kind string, set *slots.Set) placement.Correction {
+func (t *Tokens) describe(kind string, set *slotset.Set) placement.Correction {
 	routes := placement.Correction{Kind: kind}
 	for slot := range set.Slots() {
 		if rt, known := t.table.home(key{kind, slot}); known {
@@ -97,7 +97,7 @@ func (t *Tokens) handleForwarded(ctx context.Context, routes placement.Correctio
 			homes.add(rt.to, slot)
 		}
 	}
-	homes.each(func(home member.Node, _ *slots.Set) { _ = barrier.Flush(ctx, t.sys, home.Address) })
+	homes.each(func(home member.Node, _ *slotset.Set) { _ = barrier.Flush(ctx, t.sys, home.Address) })
 }
 
 func (t *Tokens) handleArrived(ctx context.Context, routes placement.Correction) {
@@ -129,8 +129,8 @@ func (t *Tokens) awaitRoutes(ctx context.Context, routes placement.Correction) b
 	})
 }
 
-func slotsOf(routes placement.Correction) *slots.Set {
-	set := new(slots.Set)
+func slotsOf(routes placement.Correction) *slotset.Set {
+	set := new(slotset.Set)
 	for _, span := range routes.Current {
 		set.AddRange(span.First, span.Last)
 	}

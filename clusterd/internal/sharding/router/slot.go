@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // key names a slot of a kind. The slots of a durable shard share the key of its first slot.
@@ -111,7 +111,7 @@ func (r *Router) filterSlotsByKind(want func(*slot) bool) map[string][]*slot {
 }
 
 // pendingSlots returns the slots in a set that have pending queues.
-func (r *Router) pendingSlots(kind string, set *slots.Set) (list []*slot) {
+func (r *Router) pendingSlots(kind string, set *slotset.Set) (list []*slot) {
 	for number := range set.Slots() {
 		k := key{kind, number}
 		sh := r.shard(k)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // A slot moves once all its entities have stopped. A straggler is an entity that is slow to stop, and
@@ -43,7 +43,7 @@ func (t *Tokens) CheckReleases(now time.Time) (stalled []placement.Stalled, next
 	if now.Before(t.checkReleasesAt) {
 		return nil, t.checkReleasesAt
 	}
-	byKind, interval := map[string]*slots.Set{}, stalledCheckInterval
+	byKind, interval := map[string]*slotset.Set{}, stalledCheckInterval
 	t.releases = slices.DeleteFunc(t.releases, func(r *release) bool {
 		s := r.slot
 		s.shard.Lock()
@@ -57,7 +57,7 @@ func (t *Tokens) CheckReleases(now time.Time) (stalled []placement.Stalled, next
 			return false
 		}
 		if byKind[s.kind] == nil {
-			byKind[s.kind] = new(slots.Set)
+			byKind[s.kind] = new(slotset.Set)
 		}
 		byKind[s.kind].Add(s.slot)
 		if r.reopenDue(now) {

@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -64,8 +65,8 @@ func newAlone(t testing.TB, o Options, entities int) *alone {
 		}
 	})
 	Host(a.Tokens, actor.NewKind("counter", func(string) actor.Behavior[int] { return new(counter) }), o)
-	a.Apply(placement.Route{Kind: "counter", Slots: slots.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
-	a.Apply(placement.Run{Kind: "counter", Slots: slots.All()})
+	a.Apply(placement.Route{Kind: "counter", Slots: slotset.All(), To: member.Node{Address: sys.Address(), UID: 1}, Epoch: 1})
+	a.Apply(placement.Run{Kind: "counter", Slots: slotset.All()})
 	for i := range entities {
 		a.tell(i)
 	}
@@ -139,7 +140,7 @@ func TestMoveOfALargeSlot(t *testing.T) {
 		const n = largeMoveEntities + 100
 		a := newAlone(t, Options{}, 0)
 		id := func(i int) string { return fmt.Sprint("{tenant}", i) }
-		slot := slots.SetOf(slots.Of(id(0)))
+		slot := slotset.SetOf(slots.Of(id(0)))
 		for i := range n {
 			a.route(target{kind: "counter", id: id(i)}, 1)
 		}
@@ -188,7 +189,7 @@ func TestLeaseEndsBeforeTheFirstTurn(t *testing.T) {
 		}
 		state, _ := snapshot(new(counter(7)), "x")
 		data, _ := proto.Marshal(&shardpb.Cargo{Entities: []*shardpb.Entity{state}})
-		a.Apply(placement.Run{Kind: "late", Slots: slots.All(), States: []placement.SlotState{{Slot: slots.Of("x"), Data: data}}})
+		a.Apply(placement.Run{Kind: "late", Slots: slotset.All(), States: []placement.SlotState{{Slot: slots.Of("x"), Data: data}}})
 		ref := actor.EntityRef[int](a.sys, "late", "x")
 		ref.Tell(1)
 		time.Sleep(time.Second)
@@ -215,7 +216,7 @@ func TestStopDoesNotStartEntityWithoutLease(t *testing.T) {
 			a.fenced.Store(true)
 			return spawn(e)
 		}
-		a.Apply(placement.Run{Kind: "late", Slots: slots.All()})
+		a.Apply(placement.Run{Kind: "late", Slots: slotset.All()})
 		actor.EntityRef[int](a.sys, "late", "x").Tell(1)
 		time.Sleep(time.Second)
 		if got := a.kinds["late"].entities.Load(); got != 1 {

@@ -8,6 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -90,7 +91,7 @@ func (t *table) home(k key) (*route, bool) {
 
 // replace gives slots the route that next returns for their current one, which may be nil. Slots that had the
 // same route share the new one.
-func (k *kindTable) replace(s *slots.Set, next func(*route) *route) {
+func (k *kindTable) replace(s *slotset.Set, next func(*route) *route) {
 	fresh := map[*route]*route{}
 	var old, rt *route
 	for slot := range s.Slots() {

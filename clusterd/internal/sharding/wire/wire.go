@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/slots"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 )
 
 // ErrPacket tells that bytes are not an encoded message.
@@ -88,7 +88,7 @@ func encodeCorrection(l placement.Correction) *shardpb.Learn {
 	return &shardpb.Learn{Kind: l.Kind, Now: encodeSpans(l.Current)}
 }
 
-func encodeSet(s *slots.Set) []byte {
+func encodeSet(s *slotset.Set) []byte {
 	b, _ := s.MarshalBinary() // its error is always nil
 	return b
 }
@@ -158,8 +158,8 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 	return nil
 }
 
-func (d *decoder) set(b []byte) *slots.Set {
-	set := new(slots.Set)
+func (d *decoder) set(b []byte) *slotset.Set {
+	set := new(slotset.Set)
 	if err := set.UnmarshalBinary(b); err != nil {
 		d.err = err
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -18,10 +19,10 @@ var spans = []placement.Span{
 var messages = []placement.Message{
 	{View: 1, Body: placement.Inventory{}},
 	{View: 2, Body: placement.Claims{}},
-	{View: 2, Body: placement.Claims{Kinds: []placement.Claim{{Kind: "cart", Slots: slots.SetOf(1, 2), Current: spans}, {Kind: "room", Slots: slots.All()}}}},
-	{View: 3, Body: placement.Issue{Kind: "room", Slots: slots.SetOf(7)}},
+	{View: 2, Body: placement.Claims{Kinds: []placement.Claim{{Kind: "cart", Slots: slotset.SetOf(1, 2), Current: spans}, {Kind: "room", Slots: slotset.All()}}}},
+	{View: 3, Body: placement.Issue{Kind: "room", Slots: slotset.SetOf(7)}},
 	{View: 4, Body: placement.IssueAck{Kind: "room"}},
-	{View: 5, Body: placement.Part{ID: 9, Kind: "room", Epoch: 1 << 40, Slots: slots.SetOf(3), Index: 1, Count: 2, Data: []byte("x")}},
+	{View: 5, Body: placement.Part{ID: 9, Kind: "room", Epoch: 1 << 40, Slots: slotset.SetOf(3), Index: 1, Count: 2, Data: []byte("x")}},
 	{View: 6, Body: placement.PartAck{ID: 9, Index: 1, All: true}},
 	{View: 7, Body: placement.HandOffDone{ID: 9}},
 	{View: 8, Body: placement.Leave{}},
@@ -33,7 +34,7 @@ var messages = []placement.Message{
 	{View: 11, Body: placement.PlanAck{Kind: "room", Number: 3, Left: 7, Current: spans}},
 	{View: 12, Body: placement.FetchPlans{}},
 	{View: 13, Body: placement.LoadReport{Kind: "room", Total: 99, Hot: []placement.Load{{Slot: 5, Messages: 50}, {Slot: 6, Messages: 9}}}},
-	{View: 13, Body: placement.Pins{Kind: "room", Slots: slots.SetOf(5)}},
+	{View: 13, Body: placement.Pins{Kind: "room", Slots: slotset.SetOf(5)}},
 	{View: 14, Body: placement.Correction{Kind: "room", Current: spans}},
 }
 
@@ -61,7 +62,7 @@ func TestClaimSize(t *testing.T) {
 		return len(b)
 	}
 	node := member.Node{Address: "10.0.0.1:7001", UID: 1 << 60}
-	worst := placement.Claim{Kind: "room", Slots: new(slots.Set)}
+	worst := placement.Claim{Kind: "room", Slots: new(slotset.Set)}
 	for slot := uint16(0); slot < slots.Count; slot += 2 {
 		worst.Slots.Add(slot)
 		worst.Current = append(worst.Current, placement.Span{First: slot, Last: slot, Node: node, Epoch: placement.Epoch(1<<40) + placement.Epoch(slot)})
@@ -69,7 +70,7 @@ func TestClaimSize(t *testing.T) {
 	if n := size(worst); n > 128<<10 {
 		t.Errorf("a claim in the worst of shapes has %d bytes, want at most 128 KiB", n)
 	}
-	usual := placement.Claim{Kind: "room", Slots: new(slots.Set), Current: []placement.Span{{First: 0, Last: 5460, Node: node, Epoch: 1 << 40}}}
+	usual := placement.Claim{Kind: "room", Slots: new(slotset.Set), Current: []placement.Span{{First: 0, Last: 5460, Node: node, Epoch: 1 << 40}}}
 	usual.Slots.AddRange(0, 5460)
 	if n := size(usual); n > 80 {
 		t.Errorf("a claim of a third in one piece has %d bytes, want at most 80", n)

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/sharding/slotplan"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -287,7 +288,7 @@ func (m *Machine) target() [][]slots.Node {
 		return current
 	}
 	if m.lead.target == nil || !slices.Equal(members, m.lead.plannedFor) {
-		m.lead.plannedFor, m.lead.target = members, slots.Planner{Copies: m.cfg.Copies}.Plan(current, members)
+		m.lead.plannedFor, m.lead.target = members, slotplan.Planner{Copies: m.cfg.Copies}.Plan(current, members)
 	}
 	return m.lead.target
 }

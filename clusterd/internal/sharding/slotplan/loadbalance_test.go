@@ -1,4 +1,4 @@
-package slots
+package slotplan
 
 import (
 	"fmt"
@@ -8,11 +8,12 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // busiest returns the largest load of a node beside its fair share.
-func busiest(units [][]Node, load []uint64, members []Member) float64 {
-	sum, weights, total := map[Node]float64{}, 0.0, 0.0
+func busiest(units [][]slots.Node, load []uint64, members []slots.Member) float64 {
+	sum, weights, total := map[slots.Node]float64{}, 0.0, 0.0
 	for u, unit := range units {
 		sum[unit[0]] += float64(load[u])
 		total += float64(load[u])
@@ -35,10 +36,10 @@ func TestRelieve(t *testing.T) {
 		for range 2 + h.rnd.IntN(5) {
 			h.join()
 		}
-		units := Planner{}.Plan(make([][]Node, Count), h.members)
-		load := make([]uint64, Count)
+		units := Planner{}.Plan(make([][]slots.Node, slots.Count), h.members)
+		load := make([]uint64, slots.Count)
 		for range 40 + h.rnd.IntN(400) { // hot slots in one neighbourhood
-			load[h.rnd.IntN(Count/8)] += uint64(h.rnd.IntN(100))
+			load[h.rnd.IntN(slots.Count/8)] += uint64(h.rnd.IntN(100))
 		}
 		before := busiest(units, load, h.members)
 		_, counts := tally(units)
@@ -60,8 +61,8 @@ func TestRelieve(t *testing.T) {
 
 // One unit that makes all the load stays: moving it would help nobody.
 func TestRelieveLeavesOneHotUnit(t *testing.T) {
-	members := []Member{{Node: "a"}, {Node: "b"}}
-	units := Planner{}.Plan(make([][]Node, 16), members)
+	members := []slots.Member{{Node: "a"}, {Node: "b"}}
+	units := Planner{}.Plan(make([][]slots.Node, 16), members)
 	load := make([]uint64, 16)
 	load[3] = 1000
 	if next := Relieve(units, load, members); !slices.EqualFunc(next, units, slices.Equal) {
@@ -75,14 +76,14 @@ func TestRelieveComesToRest(t *testing.T) {
 	race.SkipPure(t)
 	for seed := range uint64(4) {
 		rnd := rand.New(rand.NewPCG(seed, 7))
-		members := []Member{{Node: "a"}, {Node: "b"}, {Node: "c"}}
-		units := Planner{}.Plan(make([][]Node, Count), members)
+		members := []slots.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}}
+		units := Planner{}.Plan(make([][]slots.Node, slots.Count), members)
 		moved := 0
 		for round := range 40 {
-			load := make([]uint64, Count)
+			load := make([]uint64, slots.Count)
 			load[seed*1000] = 5000
 			for range 6000 {
-				load[rnd.IntN(Count)]++
+				load[rnd.IntN(slots.Count)]++
 			}
 			next := Relieve(units, load, members)
 			for u := range next {
@@ -100,8 +101,8 @@ func TestRelieveComesToRest(t *testing.T) {
 
 // With copies, a unit's primary and replica change places.
 func TestRelieveKeepsCopies(t *testing.T) {
-	members := []Member{{Node: "a"}, {Node: "b"}, {Node: "c"}}
-	units := Planner{Copies: 2}.Plan(make([][]Node, 48), members)
+	members := []slots.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}}
+	units := Planner{Copies: 2}.Plan(make([][]slots.Node, 48), members)
 	load := make([]uint64, 48)
 	for u, unit := range units {
 		if unit[0] == "a" {

@@ -1,9 +1,11 @@
-package slots
+package slotplan
 
 import (
 	"cmp"
 	"math"
 	"slices"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // A plan is made for units, which are single slots or shards of neighbouring
@@ -16,17 +18,6 @@ import (
 //     have to give something up anyway are those that are rounded down.
 //  2. Who of the holders is primary. That moves no data. The same quota, filled
 //     by shifting the primary along chains of units that two nodes share.
-
-// Node names a node to placement: its address, or whatever else stays the same
-// as long as it keeps its data.
-type Node string
-
-// Member is a node that a [Planner] may use.
-type Member struct {
-	Node   Node
-	Zone   string // copies of a unit are spread over zones; "" is a zone like others
-	Weight int    // its share is proportional to it; less than 1 = 1
-}
 
 // Planner makes plans. The zero Planner plans primaries alone.
 type Planner struct {
@@ -43,7 +34,7 @@ type Planner struct {
 // with z zones at most ⌈Copies/z⌉ in one of them, so where there are as many
 // zones as copies no replica is in its primary's zone; where zones differ in
 // size that may cost balance.
-func (p Planner) Plan(current [][]Node, members []Member) [][]Node {
+func (p Planner) Plan(current [][]slots.Node, members []slots.Member) [][]slots.Node {
 	a := newAssignment(max(p.Copies, 1), current, members)
 	if len(a.members) > 0 {
 		a.dropExcess()
@@ -55,7 +46,7 @@ func (p Planner) Plan(current [][]Node, members []Member) [][]Node {
 
 // assignment is a plan under construction. Nodes are indices into members.
 type assignment struct {
-	members    []Member
+	members    []slots.Member
 	copies     int // wanted of each unit
 	maxPerZone int // of one unit, at most
 	zone       []int
@@ -67,15 +58,15 @@ type assignment struct {
 	count      []int
 }
 
-func newAssignment(copies int, current [][]Node, members []Member) *assignment {
+func newAssignment(copies int, current [][]slots.Node, members []slots.Member) *assignment {
 	a := &assignment{members: slices.Clone(members)}
-	slices.SortFunc(a.members, func(x, y Member) int { return cmp.Compare(x.Node, y.Node) })
-	a.members = slices.CompactFunc(a.members, func(x, y Member) bool { return x.Node == y.Node })
+	slices.SortFunc(a.members, func(x, y slots.Member) int { return cmp.Compare(x.Node, y.Node) })
+	a.members = slices.CompactFunc(a.members, func(x, y slots.Member) bool { return x.Node == y.Node })
 	a.copies = min(copies, len(a.members))
 	a.scaleWeights(len(current))
 	a.numberZones()
 	a.count = make([]int, len(a.members))
-	index := map[Node]int{}
+	index := map[slots.Node]int{}
 	for i, m := range a.members {
 		index[m.Node] = i
 	}
@@ -308,8 +299,8 @@ func (a *assignment) swapWith(u, v, k int) bool {
 	return false
 }
 
-func (a *assignment) result() [][]Node {
-	out, all := make([][]Node, len(a.units)), make([]Node, 0, len(a.units)*a.copies)
+func (a *assignment) result() [][]slots.Node {
+	out, all := make([][]slots.Node, len(a.units)), make([]slots.Node, 0, len(a.units)*a.copies)
 	for u, unit := range a.units {
 		start := len(all)
 		for _, i := range unit {

@@ -1,4 +1,4 @@
-package slots
+package slotplan
 
 import (
 	"fmt"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 func TestShare(t *testing.T) {
@@ -39,12 +40,12 @@ type cluster struct {
 	rnd     *rand.Rand
 	zones   int
 	weights bool
-	members []Member
+	members []slots.Member
 	born    int
 }
 
 func (c *cluster) join() {
-	m := Member{Node: Node(fmt.Sprintf("n%03d", c.born))}
+	m := slots.Member{Node: slots.Node(fmt.Sprintf("n%03d", c.born))}
 	if c.zones > 0 {
 		m.Zone = fmt.Sprintf("z%d", c.born%c.zones)
 	}
@@ -65,8 +66,8 @@ func (c *cluster) randomChange(most int) {
 }
 
 // tally counts what each node holds.
-func tally(units [][]Node) (copies, primaries map[Node]int) {
-	copies, primaries = map[Node]int{}, map[Node]int{}
+func tally(units [][]slots.Node) (copies, primaries map[slots.Node]int) {
+	copies, primaries = map[slots.Node]int{}, map[slots.Node]int{}
 	for _, unit := range units {
 		for k, node := range unit {
 			copies[node]++
@@ -79,7 +80,7 @@ func tally(units [][]Node) (copies, primaries map[Node]int) {
 }
 
 // spread returns the largest difference from a node's exact share.
-func spread(count map[Node]int, total int, members []Member) (least, most float64) {
+func spread(count map[slots.Node]int, total int, members []slots.Member) (least, most float64) {
 	weight := 0
 	for _, m := range members {
 		weight += max(m.Weight, 1)
@@ -94,8 +95,8 @@ func spread(count map[Node]int, total int, members []Member) (least, most float6
 // leastMoves is what any plan must copy to bring the members to shares rounded
 // down or up: who has more than the rounded-up share gives, who has less than
 // the rounded-down one takes, and what nobody holds any more is copied anew.
-func leastMoves(before [][]Node, copies int, members []Member) int {
-	alive := map[Node]int{}
+func leastMoves(before [][]slots.Node, copies int, members []slots.Member) int {
+	alive := map[slots.Node]int{}
 	weight, want, kept := 0, len(before)*min(copies, len(members)), 0
 	for _, m := range members {
 		weight += max(m.Weight, 1)
@@ -118,7 +119,7 @@ func leastMoves(before [][]Node, copies int, members []Member) int {
 	return max(over+want-kept, under)
 }
 
-func moves(before, after [][]Node) (n int) {
+func moves(before, after [][]slots.Node) (n int) {
 	for u := range after {
 		for _, node := range after[u] {
 			if !slices.Contains(before[u], node) {
@@ -139,8 +140,8 @@ func TestPlannerOverHistories(t *testing.T) {
 		weights       bool
 		steps         int
 	}{
-		{"slots", Count, 1, 0, false, 25},
-		{"slots with weights", Count, 1, 0, true, 25},
+		{"slots", slots.Count, 1, 0, false, 25},
+		{"slots with weights", slots.Count, 1, 0, true, 25},
 		{"shards", 256, 3, 0, false, 60},
 		{"shards in pairs", 256, 2, 0, false, 60},
 		{"few shards", 16, 3, 0, false, 60},
@@ -151,7 +152,7 @@ func TestPlannerOverHistories(t *testing.T) {
 			moved, least := 0, 0
 			for seed := range uint64(4) {
 				h := &cluster{rnd: rand.New(rand.NewPCG(seed, 5)), zones: c.zones, weights: c.weights}
-				units := make([][]Node, c.units)
+				units := make([][]slots.Node, c.units)
 				for step := range c.steps {
 					h.randomChange(9)
 					next := Planner{Copies: c.copies}.Plan(units, h.members)
@@ -170,10 +171,10 @@ func TestPlannerOverHistories(t *testing.T) {
 }
 
 // checkPlan holds what [Planner.Plan] promises.
-func checkPlan(t *testing.T, when string, units [][]Node, copies int, h *cluster) {
+func checkPlan(t *testing.T, when string, units [][]slots.Node, copies int, h *cluster) {
 	t.Helper()
 	copies = min(copies, len(h.members))
-	zone := map[Node]string{}
+	zone := map[slots.Node]string{}
 	zones := map[string]int{}
 	for _, m := range h.members {
 		zone[m.Node] = m.Zone
@@ -201,7 +202,7 @@ func checkPlan(t *testing.T, when string, units [][]Node, copies int, h *cluster
 		return // zones of different sizes cannot all be even
 	}
 	c, p := tally(units)
-	for what, count := range map[string]map[Node]int{"copies": c, "primaries": p} {
+	for what, count := range map[string]map[slots.Node]int{"copies": c, "primaries": p} {
 		total := len(units)
 		if what == "copies" {
 			total *= copies
@@ -222,7 +223,7 @@ func TestPlannerEqualZones(t *testing.T) {
 		for range n {
 			h.join()
 		}
-		units := Planner{Copies: 3}.Plan(make([][]Node, 256), h.members)
+		units := Planner{Copies: 3}.Plan(make([][]slots.Node, 256), h.members)
 		c, p := tally(units)
 		if least, most := spread(c, 3*256, h.members); least <= -1 || most >= 1 {
 			t.Errorf("%d nodes: copies %v", n, c)
@@ -236,11 +237,11 @@ func TestPlannerEqualZones(t *testing.T) {
 // TestPlannerKeepsPrimaries: who leads most units keeps the copies of those when a fourth
 // node comes, and gives others away.
 func TestPlannerKeepsPrimaries(t *testing.T) {
-	members := []Member{{Node: "a"}, {Node: "b"}, {Node: "c"}, {Node: "d"}}
+	members := []slots.Member{{Node: "a"}, {Node: "b"}, {Node: "c"}, {Node: "d"}}
 	for seed := range uint64(200) {
-		rnd, units := rand.New(rand.NewPCG(seed, 8)), make([][]Node, 32)
+		rnd, units := rand.New(rand.NewPCG(seed, 8)), make([][]slots.Node, 32)
 		for i, u := range rnd.Perm(len(units)) {
-			others := []Node{"b", "c"}
+			others := []slots.Node{"b", "c"}
 			rnd.Shuffle(2, func(i, j int) { others[i], others[j] = others[j], others[i] })
 			units[u] = slices.Insert(others, i/24*(1+i%2), "a") // 24 times the first
 		}
@@ -258,7 +259,7 @@ func TestPlannerRepeats(t *testing.T) {
 		h.join()
 	}
 	p := Planner{Copies: 3}
-	first := p.Plan(make([][]Node, 256), h.members)
+	first := p.Plan(make([][]slots.Node, 256), h.members)
 	slices.Reverse(h.members)
 	if again := p.Plan(first, h.members); moves(first, again) != 0 || !slices.EqualFunc(first, again, slices.Equal) {
 		t.Error("a plan of a balanced placement changes it")
@@ -270,7 +271,7 @@ func TestPlacedMoves(t *testing.T) {
 	for range 3 {
 		h.join()
 	}
-	three, made := NewPlaced(Planner{}, Count).Next(h.members)
+	three, made := NewPlaced(Planner{}, slots.Count).Next(h.members)
 	if len(made) != 3 || made[0].From != "" {
 		t.Errorf("the first plan takes %v, want three ranges from nobody", made)
 	}
@@ -283,8 +284,8 @@ func TestPlacedMoves(t *testing.T) {
 			t.Errorf("movement %v, want only to the newcomer", m)
 		}
 	}
-	if sum != Count/4 {
-		t.Errorf("%d slots move, want %d", sum, Count/4)
+	if sum != slots.Count/4 {
+		t.Errorf("%d slots move, want %d", sum, slots.Count/4)
 	}
 	if got := four.Replicas("foo"); len(got) != 1 {
 		t.Errorf("foo is at %v, want one node", got)
@@ -296,7 +297,7 @@ func BenchmarkPlanSlots(b *testing.B) {
 	for range 10 {
 		h.join()
 	}
-	units := Planner{}.Plan(make([][]Node, Count), h.members)
+	units := Planner{}.Plan(make([][]slots.Node, slots.Count), h.members)
 	h.join()
 	b.ReportAllocs()
 	for b.Loop() {
@@ -309,7 +310,7 @@ func BenchmarkPlanShards(b *testing.B) {
 	for range 10 {
 		h.join()
 	}
-	units := Planner{Copies: 3}.Plan(make([][]Node, 256), h.members)
+	units := Planner{Copies: 3}.Plan(make([][]slots.Node, 256), h.members)
 	h.join()
 	b.ReportAllocs()
 	for b.Loop() {
@@ -321,12 +322,12 @@ func BenchmarkPlanShards(b *testing.B) {
 func TestHugeWeights(t *testing.T) {
 	for _, unit := range []int{1 << 20, math.MaxInt >> 15, math.MaxInt >> 13, math.MaxInt / 2} {
 		for _, copies := range []int{1, 2} {
-			primaries := map[Node]int{}
-			members := []Member{{Node: "a", Weight: unit}, {Node: "b", Weight: unit}, {Node: "c", Weight: 2 * unit}}
-			for _, holders := range (Planner{Copies: copies}).Plan(make([][]Node, 4096), members) {
+			primaries := map[slots.Node]int{}
+			members := []slots.Member{{Node: "a", Weight: unit}, {Node: "b", Weight: unit}, {Node: "c", Weight: 2 * unit}}
+			for _, holders := range (Planner{Copies: copies}).Plan(make([][]slots.Node, 4096), members) {
 				primaries[holders[0]]++
 			}
-			if want := (map[Node]int{"a": 1024, "b": 1024, "c": 2048}); !maps.Equal(primaries, want) {
+			if want := (map[slots.Node]int{"a": 1024, "b": 1024, "c": 2048}); !maps.Equal(primaries, want) {
 				t.Errorf("weights of %d, %d copies: primaries = %v, want %v", unit, copies, primaries, want)
 			}
 		}
@@ -340,7 +341,7 @@ func TestPlannerJoinInZones(t *testing.T) {
 		for range c.nodes {
 			h.join()
 		}
-		before := p.Plan(make([][]Node, 256), h.members)
+		before := p.Plan(make([][]slots.Node, 256), h.members)
 		h.join()
 		after := p.Plan(before, h.members)
 		checkPlan(t, fmt.Sprint(c), after, c.copies, h)

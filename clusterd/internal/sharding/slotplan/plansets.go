@@ -1,8 +1,10 @@
-package slots
+package slotplan
 
 import (
 	"cmp"
 	"slices"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // PlanSets is like Plan, but also balances copies and primaries within each of the given sets, the
@@ -12,7 +14,7 @@ import (
 // A unit that is listed n times in a set has weight n among the set's primaries. These are balanced
 // as far as moving one primary, or swapping two, can do it. The weights of members do not count
 // there.
-func (p Planner) PlanSets(current [][]Node, members []Member, sets ...[]int) [][]Node {
+func (p Planner) PlanSets(current [][]slots.Node, members []slots.Member, sets ...[]int) [][]slots.Node {
 	if len(sets) == 0 || len(members) == 0 {
 		return p.Plan(current, members)
 	}
@@ -30,15 +32,15 @@ func (p Planner) PlanSets(current [][]Node, members []Member, sets ...[]int) [][
 }
 
 // placeSets plans who holds copies: of each set by itself, then of all other units.
-func (p Planner) placeSets(current [][]Node, members []Member, sets [][]int) [][]Node {
+func (p Planner) placeSets(current [][]slots.Node, members []slots.Member, sets [][]int) [][]slots.Node {
 	all := make([]int, len(current))
 	for u := range all {
 		all[u] = u
 	}
-	plan, done := make([][]Node, len(current)), make([]bool, len(current))
+	plan, done := make([][]slots.Node, len(current)), make([]bool, len(current))
 	for _, set := range append(slices.Clip(sets), all) {
 		var which []int
-		var units [][]Node
+		var units [][]slots.Node
 		for _, u := range set {
 			if !done[u] {
 				which, units, done[u] = append(which, u), append(units, current[u]), true

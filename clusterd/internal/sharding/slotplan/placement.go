@@ -1,51 +1,47 @@
-package slots
+package slotplan
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/pando-go/pando/clusterd/slots"
+)
 
 // Placement says which nodes hold a key. [Placed] implements it with slots; a token ring is another
 // way.
 type Placement interface {
 	// Replicas returns the nodes that hold key, the primary first. The caller must not change the
 	// slice.
-	Replicas(key string) []Node
+	Replicas(key string) []slots.Node
 
 	// Next returns the placement over other members, and what has to be copied
 	// to get there. It is a function of its arguments.
-	Next(members []Member) (Placement, []Movement)
-}
-
-// Movement is one step from a placement to the next: To needs all keys of a
-// range of positions. For slots a position is a slot, for a ring a token.
-type Movement struct {
-	First, Last uint64 // both in the range
-	From        Node   // their primary; "" = no node holds them
-	To          Node
+	Next(members []slots.Member) (Placement, []slots.Movement)
 }
 
 // Placed is a [Placement] by slots. It is immutable.
 type Placed struct {
 	planner Planner
-	units   [][]Node
+	units   [][]slots.Node
 }
 
 var _ Placement = (*Placed)(nil)
 
 // NewPlaced returns a placement without members, which divides the 16384 slots into units of equal
-// size. units is a power of two, 1 to [Count]; anything else panics.
+// size. units is a power of two, 1 to [slots.Count]; anything else panics.
 func NewPlaced(p Planner, units int) *Placed {
-	if units < 1 || units > Count || units&(units-1) != 0 {
+	if units < 1 || units > slots.Count || units&(units-1) != 0 {
 		panic("slots: the number of units is no power of two from 1 to 16384")
 	}
-	return &Placed{p, make([][]Node, units)}
+	return &Placed{p, make([][]slots.Node, units)}
 }
 
 // Replicas implements [Placement].
-func (p *Placed) Replicas(key string) []Node {
-	return p.units[int(Of(key))/(Count/len(p.units))]
+func (p *Placed) Replicas(key string) []slots.Node {
+	return p.units[int(slots.Of(key))/(slots.Count/len(p.units))]
 }
 
 // Next implements [Placement].
-func (p *Placed) Next(members []Member) (Placement, []Movement) {
+func (p *Placed) Next(members []slots.Member) (Placement, []slots.Movement) {
 	next := p.planner.Plan(p.units, members)
 	return &Placed{p.planner, next}, Movements(p.units, next)
 }
@@ -53,12 +49,12 @@ func (p *Placed) Next(members []Member) (Placement, []Movement) {
 // Movements returns what has to be copied to get from one plan to another: which nodes need which
 // slots. Neighbouring slots with the same source and target are one movement. from has as many
 // units as to.
-func Movements(from, to [][]Node) []Movement {
-	var list []Movement
-	width := uint64(Count / max(len(to), 1))
-	open := map[[2]Node]int{} // by source and target: the index of their last movement
+func Movements(from, to [][]slots.Node) []slots.Movement {
+	var list []slots.Movement
+	width := uint64(slots.Count / max(len(to), 1))
+	open := map[[2]slots.Node]int{} // by source and target: the index of their last movement
 	for u := range to {
-		source := Node("")
+		source := slots.Node("")
 		if len(from[u]) > 0 {
 			source = from[u][0]
 		}
@@ -67,13 +63,13 @@ func Movements(from, to [][]Node) []Movement {
 			if slices.Contains(from[u], node) {
 				continue
 			}
-			route := [2]Node{source, node}
+			route := [2]slots.Node{source, node}
 			if i, ok := open[route]; ok && list[i].Last+1 == first {
 				list[i].Last += width
 				continue
 			}
 			open[route] = len(list)
-			list = append(list, Movement{first, first + width - 1, source, node})
+			list = append(list, slots.Movement{First: first, Last: first + width - 1, From: source, To: node})
 		}
 	}
 	return list

@@ -1,13 +1,15 @@
-package slots
+package slotset
 
 import (
 	"math/rand/v2"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 func everySecond() *Set {
 	s := new(Set)
-	for slot := uint16(0); slot < Count; slot += 2 {
+	for slot := uint16(0); slot < slots.Count; slot += 2 {
 		s.Add(slot)
 	}
 	return s
@@ -22,7 +24,7 @@ func TestSetEncoding(t *testing.T) {
 	}{
 		{"empty", SetOf(), "", 1},
 		{"first", SetOf(0), "0", 3},
-		{"last", SetOf(Count - 1), "16383", 4},
+		{"last", SetOf(slots.Count - 1), "16383", 4},
 		{"all", All(), "0-16383", 4},
 		{"runs", SetOf(1, 2, 3, 64, 65, 200), "1-3,64-65,200", 8},
 		{"every second", everySecond(), "", MaxEncoded},
@@ -47,7 +49,7 @@ func TestSetAgainstMap(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	s, m := new(Set), map[uint16]bool{}
 	for range 20000 {
-		slot := uint16(rnd.IntN(Count))
+		slot := uint16(rnd.IntN(slots.Count))
 		if rnd.IntN(3) == 0 {
 			s.Remove(slot)
 			delete(m, slot)

@@ -1,4 +1,4 @@
-// Package loadbalance implements slots.Relieve, and lets placement pin units that must not move.
+// Package loadbalance implements slotplan.Relieve, and lets placement pin units that must not move.
 package loadbalance
 
 import (

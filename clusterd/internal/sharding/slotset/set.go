@@ -1,4 +1,5 @@
-package slots
+// Package slotset provides a set of slots that fits in a message.
+package slotset
 
 import (
 	"encoding/binary"
@@ -7,16 +8,18 @@ import (
 	"iter"
 	"math/bits"
 	"strings"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // Set is a set of slots: a bitmap of 2 KiB. The zero Set is empty.
-type Set struct{ words [Count / 64]uint64 }
+type Set struct{ words [slots.Count / 64]uint64 }
 
 // ErrEncoding tells that bytes are not an encoded [Set].
 var ErrEncoding = errors.New("slots: malformed set")
 
 // MaxEncoded is the longest encoding of a [Set], in bytes.
-const MaxEncoded = 1 + Count/8
+const MaxEncoded = 1 + slots.Count/8
 
 // All returns the set of all slots.
 func All() *Set {
@@ -37,13 +40,13 @@ func SetOf(list ...uint16) *Set {
 }
 
 // Add puts a slot into the set.
-func (s *Set) Add(slot uint16) { s.words[slot%Count/64] |= 1 << (slot % 64) }
+func (s *Set) Add(slot uint16) { s.words[slot%slots.Count/64] |= 1 << (slot % 64) }
 
 // Remove takes a slot out of the set.
-func (s *Set) Remove(slot uint16) { s.words[slot%Count/64] &^= 1 << (slot % 64) }
+func (s *Set) Remove(slot uint16) { s.words[slot%slots.Count/64] &^= 1 << (slot % 64) }
 
 // Has tells whether the slot is in the set.
-func (s *Set) Has(slot uint16) bool { return s.words[slot%Count/64]&(1<<(slot%64)) != 0 }
+func (s *Set) Has(slot uint16) bool { return s.words[slot%slots.Count/64]&(1<<(slot%64)) != 0 }
 
 // Union adds all slots of o.
 func (s *Set) Union(o *Set) {
@@ -187,7 +190,7 @@ func (s *Set) UnmarshalBinary(b []byte) error {
 }
 
 func (s *Set) readBitmap(b []byte) bool {
-	if len(b) != Count/8 {
+	if len(b) != slots.Count/8 {
 		return false
 	}
 	for i := range s.words {
@@ -198,9 +201,9 @@ func (s *Set) readBitmap(b []byte) bool {
 
 func (s *Set) readRanges(b []byte) bool {
 	for r, next := (reader{b: b}), uint64(0); len(r.b) > 0; {
-		first := next + r.uvarintBelow(Count)
-		last := first + r.uvarintBelow(Count)
-		if r.bad || last >= Count {
+		first := next + r.uvarintBelow(slots.Count)
+		last := first + r.uvarintBelow(slots.Count)
+		if r.bad || last >= slots.Count {
 			return false
 		}
 		s.AddRange(uint16(first), uint16(last))

@@ -1,4 +1,4 @@
-package slots
+package slotplan
 
 import (
 	"fmt"
@@ -7,13 +7,15 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/slots"
 )
 
 // TestPlanSets: sets of units are even by themselves, whoever joins or leaves, and all of
 // them are still as good as even.
 func TestPlanSets(t *testing.T) {
-	even := func(set []int, units [][]Node, members []Member, copies int) string {
-		count := map[Node]int{}
+	even := func(set []int, units [][]slots.Node, members []slots.Member, copies int) string {
+		count := map[slots.Node]int{}
 		for _, u := range set {
 			for _, n := range units[u][:min(copies, len(members))] {
 				count[n]++
@@ -31,7 +33,7 @@ func TestPlanSets(t *testing.T) {
 		for range 3 + h.rnd.IntN(3) {
 			h.join()
 		}
-		p, order, units := Planner{Copies: 3}, h.rnd.Perm(256), make([][]Node, 256)
+		p, order, units := Planner{Copies: 3}, h.rnd.Perm(256), make([][]slots.Node, 256)
 		for step := range 6 {
 			units = p.PlanSets(units, h.members, order[:8], order[:24])
 			for _, size := range []int{8, 24, 256} {
@@ -54,14 +56,14 @@ func TestPlanSets(t *testing.T) {
 // numberedSet is the shards of the ids "0" to "n-1". Many of them share one.
 func numberedSet(n, shards int) (set []int) {
 	for i := range n {
-		set = append(set, int(Of(strconv.Itoa(i)))*shards/Count)
+		set = append(set, int(slots.Of(strconv.Itoa(i)))*shards/slots.Count)
 	}
 	return set
 }
 
 // loadsOf is how many of a set each member leads, sorted.
-func loadsOf(set []int, units [][]Node, members []Member) (loads []int) {
-	by := map[Node]int{}
+func loadsOf(set []int, units [][]slots.Node, members []slots.Member) (loads []int) {
+	by := map[slots.Node]int{}
 	for _, u := range set {
 		by[units[u][0]]++
 	}
@@ -85,7 +87,7 @@ func TestPlanHeavyUnits(t *testing.T) {
 			for range max(3, c.nodes-2) {
 				h.join()
 			}
-			units := make([][]Node, c.shards)
+			units := make([][]slots.Node, c.shards)
 			for step := range 6 {
 				units = p.PlanSets(units, h.members, set)
 				if loads := loadsOf(set, units, h.members); loads[len(loads)-1]-loads[0] > c.gap {
@@ -107,7 +109,7 @@ func TestPlanSetsInALargeCluster(t *testing.T) {
 	for range 100 {
 		h.join()
 	}
-	units := p.PlanSets(make([][]Node, 256), h.members, set)
+	units := p.PlanSets(make([][]slots.Node, 256), h.members, set)
 	for range 100 {
 		h.join()
 	}
