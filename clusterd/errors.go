@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/internal/sentinel"
+	"github.com/pando-go/pando/clusterd/internal/node/sentinel"
 )
 
 var (

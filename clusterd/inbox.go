@@ -1,8 +1,8 @@
 package clusterd
 
 import (
-	"github.com/pando-go/pando/clusterd/internal/inbox"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 )
 
 // Members refuse the user messages of a removed node, and a removal does not wait behind them: it

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 )
 
 // Phase is a step of a graceful leave in which the program can run hooks; see [Node.OnLeave].

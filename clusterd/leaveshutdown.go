@@ -5,9 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/barrier"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -9,11 +9,11 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/membership/wire"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"

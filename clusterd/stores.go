@@ -5,8 +5,8 @@ import (
 	"maps"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
 )

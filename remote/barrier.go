@@ -21,7 +21,7 @@ type marker struct {
 	acked    bool          // valid once ended is closed
 }
 
-// barrierProcess offers the barrier to clusterd/internal/barrier, which finds it under barrierID.
+// barrierProcess offers the barrier to clusterd/internal/node/barrier, which finds it under barrierID.
 type barrierProcess struct {
 	pa.Process // makes dead letters
 	succession *succession

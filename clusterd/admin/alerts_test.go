@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 var update = flag.Bool("update", false, "rewrite alerts.yml")

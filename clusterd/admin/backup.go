@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 )
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 )
 
 // routeClusterBackup starts the node's backup agent and registers its route.

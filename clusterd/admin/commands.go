@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/seedjoin/member"

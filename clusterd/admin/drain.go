@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/drain"
-	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/health"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 

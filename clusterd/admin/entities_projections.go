@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 func (h *Handler) routeProjections() {

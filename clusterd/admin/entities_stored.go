@@ -7,7 +7,7 @@ import (
 	"net/url"
 
 	"github.com/pando-go/pando/clusterd/internal/entities"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 var errNoStoredEntities = refuse(http.StatusNotFound, "this node has no durable or typed entities")

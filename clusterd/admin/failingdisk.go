@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
-	"github.com/pando-go/pando/clusterd/internal/tickgrid"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/ioerrors"
+	"github.com/pando-go/pando/clusterd/internal/primitives/tickgrid"
 )
 
 const (

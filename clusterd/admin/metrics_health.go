@@ -7,7 +7,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // health exports the list of problems, and the facts about the process. It asks no other node, so a

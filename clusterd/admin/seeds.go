@@ -3,7 +3,7 @@ package admin
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 // absentSeeds returns the seeds that are not members. It is not a problem, because scaling in looks the same

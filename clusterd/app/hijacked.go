@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // An HTTP server forgets a connection that a handler has hijacked, such as a WebSocket. Its client would learn

@@ -4,7 +4,7 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/pando-go/pando/clusterd/internal/logfilter"
+	"github.com/pando-go/pando/clusterd/internal/node/logfilter"
 )
 
 // provideLogLevel lets pandoctl change the level of the node's messages, unless the program has its own variable.

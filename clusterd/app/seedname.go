@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // A node checks its name often while records from before its start may still be cached, and rarely afterwards.

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )

@@ -3,7 +3,7 @@ package backup
 import (
 	"errors"
 
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 )
 
 var (

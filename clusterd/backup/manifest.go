@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/remote/wholefile"
 )

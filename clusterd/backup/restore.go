@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/storage/pebblestore"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 

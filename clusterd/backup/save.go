@@ -9,8 +9,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pando-go/pando/clusterd/internal/boltfile"
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/storage/boltfile"
 )
 
 // SaveOptions configures [Save]. The zero value is valid.

@@ -19,10 +19,10 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/contacts"
-	"github.com/pando-go/pando/clusterd/internal/derivedtls"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/logfilter"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
+	"github.com/pando-go/pando/clusterd/internal/node/derivedtls"
+	"github.com/pando-go/pando/clusterd/internal/node/logfilter"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/member"
 )

@@ -12,7 +12,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/member"
 )

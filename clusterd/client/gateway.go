@@ -14,8 +14,8 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/clientwait"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/seedjoin/member"
 )

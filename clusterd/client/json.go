@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/sentinel"
+	"github.com/pando-go/pando/clusterd/internal/node/sentinel"
 )
 
 // The classes of errors. Test for them with errors.Is.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // projectAfter returns a program whose projection records each event once before has succeeded for it.

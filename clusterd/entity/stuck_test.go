@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // hangingTask returns a request for a task whose first n attempts ignore their context until gate is closed.

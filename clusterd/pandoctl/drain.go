@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 )
 
 // drainInterval is how often a drain is extended and its progress is read.

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 var errUnreadShards = errors.New("some shards could not be read: check pandoctl status, and try again")

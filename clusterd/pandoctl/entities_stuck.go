@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 func stuck(ctx context.Context, c *call) error {

@@ -2,7 +2,7 @@ package main
 
 import (
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strconv"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 // This file shows what the nodes' processes use: their recent load, and profiles.

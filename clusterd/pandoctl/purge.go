@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 func purgeEntities(ctx context.Context, c *call) error {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/backup"
-	"github.com/pando-go/pando/clusterd/internal/dirname"
+	"github.com/pando-go/pando/clusterd/internal/storage/dirname"
 )
 
 // restore works offline: it creates the data directories for the first nodes of a new cluster. The

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/admin"
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 // This file prints the members and their health, which derives from the admin service's list of problems.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/recent"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/recent"
 )
 
 const (

@@ -3,8 +3,8 @@ package pubsub
 import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/clusterd/internal/topicname"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topicname"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 )
 
 var _ topics.Mediator = (*mediator)(nil)

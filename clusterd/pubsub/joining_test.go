@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/remote"
 )

@@ -4,7 +4,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 )
 
 // NewJSONTopic is like [NewTopic], but the publisher encodes each message, and each subscriber receives its

@@ -8,9 +8,9 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // Routers and groups avoid a node once they know that it is leaving. But its removal needs only a quorum,

@@ -6,8 +6,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 )
 
 // ErrSlowReader means that the reader of [Topic.Listen] fell behind by 65,536 messages or 16 MiB,

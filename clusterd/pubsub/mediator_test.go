@@ -11,7 +11,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // TestGroupTracksLocalSubscribers: whoever comes and goes in whatever order, a group has those that

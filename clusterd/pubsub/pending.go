@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // maxPending is how many publications a joining node buffers. Further ones become dead letters.

@@ -9,8 +9,8 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/topicname"
-	"github.com/pando-go/pando/clusterd/internal/topics"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topicname"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 )
 
 // Relay implements topics.Mediator.

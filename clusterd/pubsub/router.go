@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // Router starts a group router whose routees are a topic's subscribers on all nodes. It tracks them as

@@ -12,13 +12,13 @@ import (
 	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topicname"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
-	"github.com/pando-go/pando/clusterd/internal/topicname"
-	"github.com/pando-go/pando/clusterd/internal/topics"
 )
 
 // Errors returned by this package, in addition to clusterd.ErrStopped.

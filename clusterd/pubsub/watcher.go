@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // watcher ends the subscriptions of actors that have stopped, and keeps the routers in step

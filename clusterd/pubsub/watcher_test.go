@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 // TestSubscriberReplacedBeforeWatchIsUnsubscribed: a subscriber stops and another actor takes its name while the watcher

@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/ioerrors"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/store"
 )

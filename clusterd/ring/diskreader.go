@@ -4,9 +4,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/ioerrors"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 	"github.com/pando-go/pando/clusterd/store"

@@ -3,7 +3,7 @@ package ring
 import (
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 )
 

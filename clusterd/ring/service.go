@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/background"
-	"github.com/pando-go/pando/clusterd/internal/drain"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/node/background"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/seedjoin/member"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 

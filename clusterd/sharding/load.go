@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 

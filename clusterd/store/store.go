@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/sentinel"
+	"github.com/pando-go/pando/clusterd/internal/node/sentinel"
 )
 
 // Store holds key-value pairs, ordered bytewise by key.

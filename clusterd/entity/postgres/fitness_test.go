@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 

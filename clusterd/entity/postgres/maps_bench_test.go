@@ -12,8 +12,8 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/storage/pebblestore"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
-	"github.com/pando-go/pando/clusterd/store/pebblestore"
 )
 
 var benchItems = flag.Int64("items", 1_000_000, "the size of the large map in BenchmarkMapSize")

@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 )
 
 // callbackTimeout bounds the wait for a run's last callbacks, which a slow behavior can hold up.

@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/shedding"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shedding"
 )
 
 // behaviorExecutor runs the behaviors of package durable during one run, one message at a time.

@@ -5,8 +5,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
-	"github.com/pando-go/pando/clusterd/internal/wait"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/primitives/wait"
 )
 
 // handOverTimeout bounds the wait for the commits that record a graceful stop.

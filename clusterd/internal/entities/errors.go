@@ -7,7 +7,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/commitlog"
-	"github.com/pando-go/pando/clusterd/internal/sentinel"
+	"github.com/pando-go/pando/clusterd/internal/node/sentinel"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 

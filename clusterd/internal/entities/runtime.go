@@ -24,7 +24,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/projection"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"

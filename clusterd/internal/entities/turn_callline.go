@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/shedding"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shedding"
 )
 
 // callLine holds the calls that wait for their turn at one entity. Times are the shard's.

@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/delays"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // This file reports limits that do not advance. Their waiting tasks are not in memory, so the limit's entity

@@ -6,7 +6,7 @@ import (
 
 	"github.com/cespare/xxhash/v2"
 
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // Stamp orders all changes of a cluster by hybrid logical clock, then by writer. Each write has its own.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // hashTree is a Merkle tree of the entries of all tables, ordered by key hash. Each part has a checksum of

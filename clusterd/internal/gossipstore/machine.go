@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/rtt"
+	"github.com/pando-go/pando/clusterd/internal/primitives/rtt"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

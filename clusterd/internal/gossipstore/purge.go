@@ -2,7 +2,7 @@ package gossipstore
 
 import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // purgeDue purges the tombstones that are no longer needed. Every member has everything up to low.

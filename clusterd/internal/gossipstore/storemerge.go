@@ -4,7 +4,7 @@ import (
 	"cmp"
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // storedState describes the tables in join.old, which a node with a store has set aside while it

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // ErrMalformed is returned for an invalid packet.

@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"

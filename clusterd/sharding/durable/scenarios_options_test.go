@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 

@@ -11,11 +11,11 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/boltfile"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/boltfile"
+	"github.com/pando-go/pando/clusterd/internal/storage/pebblestore"
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
-	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 

@@ -13,10 +13,10 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 )
 
 // onTmpfs runs a test in a child process that has a small tmpfs in a private mount namespace.

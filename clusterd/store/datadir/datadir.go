@@ -30,9 +30,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/storage/pebblestore"
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
-	"github.com/pando-go/pando/clusterd/store/pebblestore"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 

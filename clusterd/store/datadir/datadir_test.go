@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 

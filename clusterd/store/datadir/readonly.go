@@ -6,10 +6,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pando-go/pando/clusterd/internal/boltfile"
+	"github.com/pando-go/pando/clusterd/internal/storage/boltfile"
+	"github.com/pando-go/pando/clusterd/internal/storage/pebblestore"
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
 	"github.com/pando-go/pando/clusterd/store"
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
-	"github.com/pando-go/pando/clusterd/store/pebblestore"
 )
 
 // OpenCopy opens a backup file, or the directory of a store that is not in use, read-only. It reads a

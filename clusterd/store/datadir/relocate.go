@@ -9,7 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/pando-go/pando/clusterd/store/internal/storedir"
+	"github.com/pando-go/pando/clusterd/internal/storage/storedir"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 

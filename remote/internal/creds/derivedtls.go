@@ -18,7 +18,7 @@ import (
 )
 
 // derivedAuthority names the CA whose key follows from a join secret. It is part of the protocol, because
-// all releases must derive the same CA. Package clusterd/internal/derivedtls selects derived certificates
+// all releases must derive the same CA. Package clusterd/internal/node/derivedtls selects derived certificates
 // by passing it as TLS.ServerName, which must otherwise be empty.
 const derivedAuthority = "Pando cluster authority"
 

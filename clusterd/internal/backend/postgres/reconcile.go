@@ -7,7 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/seedjoin/member"
 )

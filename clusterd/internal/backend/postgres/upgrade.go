@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // maintainSchema runs periodically. It migrates the schema and records its version again, if the database

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/planner"
-	"github.com/pando-go/pando/clusterd/internal/drain"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

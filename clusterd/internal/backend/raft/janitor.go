@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
-	"github.com/pando-go/pando/clusterd/internal/health/damage"
-	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/damage"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/ioerrors"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/routes"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/tickgrid"
+	"github.com/pando-go/pando/clusterd/internal/primitives/tickgrid"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/rows"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // streamPartBytes is the size of the parts of a transfer. One row may exceed it.

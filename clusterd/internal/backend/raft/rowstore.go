@@ -8,7 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 )
 
 // rowStore gives the runtime access to the rows of one replica. It runs the reads in the node's pools and

@@ -10,7 +10,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 )
 
 func TestDetachedCallKeepsItsEpochWhenTheRunEnds(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
-	"github.com/pando-go/pando/clusterd/internal/wait"
+	"github.com/pando-go/pando/clusterd/internal/primitives/wait"
 )
 
 // tidyInterval exceeds the time between two deliveries of a send, so that a move loses no evidence.

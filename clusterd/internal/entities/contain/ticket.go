@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/suspects"
-	"github.com/pando-go/pando/clusterd/internal/wait"
+	"github.com/pando-go/pando/clusterd/internal/primitives/wait"
 )
 
 // abandonedIsolation is how long an abandoned suspect without a probation keeps its seats, since it may

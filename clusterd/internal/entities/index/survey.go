@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/wait"
+	"github.com/pando-go/pando/clusterd/internal/primitives/wait"
 )
 
 // condition is something that a shard's primary can confirm about an index. It is the name of a query

@@ -9,7 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/entities/contain"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/wait"
+	"github.com/pando-go/pando/clusterd/internal/primitives/wait"
 )
 
 // projectionCall runs the application's code for a projection: one handler, or one transaction of a sink.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // Timer is a stored timer. Only its Place changes. It is in its replica's heap, except while it is

@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/verdict"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // Backend is the part of a backend that a [Checker] needs.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/health/ioerrors"
-	"github.com/pando-go/pando/clusterd/internal/inbox"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
-	"github.com/pando-go/pando/clusterd/internal/storewriter"
+	"github.com/pando-go/pando/clusterd/internal/operations/health/ioerrors"
+	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storewriter"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -3,7 +3,7 @@ package tables
 import (
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/internal/background"
+	"github.com/pando-go/pando/clusterd/internal/node/background"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/lanetest"
 )
 

@@ -15,11 +15,11 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/background"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/spreadpb"
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/node/background"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

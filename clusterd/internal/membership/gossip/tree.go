@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

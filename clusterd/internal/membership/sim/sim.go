@@ -8,7 +8,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
-	"github.com/pando-go/pando/clusterd/internal/pqueue"
+	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 )
 
 // epoch is the start time of every simulation. It is arbitrary, but must not change.

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 )
 
 const (

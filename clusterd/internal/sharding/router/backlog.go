@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 )
 

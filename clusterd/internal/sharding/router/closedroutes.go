@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
 	"github.com/pando-go/pando/clusterd/slots"

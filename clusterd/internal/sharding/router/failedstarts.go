@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // failedStarts tracks the entities that ought to run but fail to start: those that have moved here, and those

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )

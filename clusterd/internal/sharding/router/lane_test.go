@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/lanetest"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin/member"

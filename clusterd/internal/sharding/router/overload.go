@@ -7,7 +7,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/shedding"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shedding"
 )
 
 // This file implements Options.MaxQueue, and sheds the asks that come too late.

@@ -8,7 +8,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
-	"github.com/pando-go/pando/clusterd/internal/shedding"
+	"github.com/pando-go/pando/clusterd/internal/sharding/shedding"
 )
 
 const (

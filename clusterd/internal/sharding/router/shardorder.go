@@ -10,7 +10,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
-	"github.com/pando-go/pando/clusterd/internal/barrier"
+	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/seedjoin/member"
 )

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 )
 

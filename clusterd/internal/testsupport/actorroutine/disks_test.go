@@ -11,7 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 )
 
 // NoFindings returns an error if a node reports a problem. It is for tests in real time, so it ignores a slow

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/backup"
-	"github.com/pando-go/pando/clusterd/internal/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"

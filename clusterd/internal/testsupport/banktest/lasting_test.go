@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/sharding/durable"

@@ -3,7 +3,7 @@ package faultydisk
 import (
 	"bytes"
 
-	"github.com/pando-go/pando/clusterd/internal/boltfile"
+	"github.com/pando-go/pando/clusterd/internal/storage/boltfile"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -5,7 +5,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"github.com/pando-go/pando/clusterd/internal/identity"
+	"github.com/pando-go/pando/clusterd/internal/storage/identity"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/identity"
-	"github.com/pando-go/pando/clusterd/internal/rtt"
+	"github.com/pando-go/pando/clusterd/internal/primitives/rtt"
+	"github.com/pando-go/pando/clusterd/internal/storage/identity"
 	"github.com/pando-go/pando/clusterd/ring/internal/ringpb"
 )
 

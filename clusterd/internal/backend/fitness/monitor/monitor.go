@@ -13,9 +13,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/fitness"
 	"github.com/pando-go/pando/clusterd/internal/entities/caller"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
-	"github.com/pando-go/pando/clusterd/internal/tickgrid"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/primitives/tickgrid"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 

@@ -17,9 +17,9 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/admission/gatekeeper"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/ownership"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/health"
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
 )

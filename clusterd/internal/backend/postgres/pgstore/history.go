@@ -7,7 +7,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/recent"
+	"github.com/pando-go/pando/clusterd/internal/primitives/recent"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

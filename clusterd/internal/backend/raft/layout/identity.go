@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/multiraft"
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/seedjoin/member"
 )

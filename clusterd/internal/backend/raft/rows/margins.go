@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/recent"
+	"github.com/pando-go/pando/clusterd/internal/primitives/recent"
 )
 
 // marginBytesPerSlot bounds the memory of margins to 16 MiB for all shards together.

@@ -8,7 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/pando-go/pando/clusterd/internal/storeformat"
+	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 )
 
 // Position is a place between two parts of a snapshot. The zero value is the beginning.
