@@ -21,6 +21,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/entity"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -102,7 +103,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		r.Eventually("each node knows where the slots are", func() bool {
 			for i := 1; i <= 3; i++ {
-				var s Shards
+				var s adminapi.Shards
 				r.ask(i, "GET", "/shards", &s)
 				if len(s.Kinds) != 1 || len(s.Kinds[0].Slots) != 3 {
 					return false
@@ -115,7 +116,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 			t.Fatal(err)
 		}
 		for i := 1; i <= 3; i++ {
-			var c Cluster
+			var c adminapi.Cluster
 			r.ask(i, "GET", "/cluster", &c)
 			if c.Node != r.Address(i) || c.Leader != "n1:1" || !c.Converged || len(c.Members) != 3 {
 				t.Errorf("node %d: got %+v", i, c)
@@ -131,7 +132,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 				t.Errorf("node %d sees the ages %v", i, ages)
 			}
 
-			var s Shards
+			var s adminapi.Shards
 			r.ask(i, "GET", "/shards", &s)
 			sum := 0
 			for _, n := range s.Kinds[0].Slots {
@@ -143,7 +144,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 
 			entities := 0
 			for j := 1; j <= 3; j++ { // each node's own report, through node i
-				var own Report
+				var own adminapi.Report
 				r.ask(i, "GET", "/node?at="+r.Address(j), &own)
 				if own.Address != r.Address(j) || !own.Healthy || own.DeadLetters["no_actor"] != 0 {
 					t.Errorf("node %d through node %d: got %+v", j, i, own)
@@ -161,7 +162,7 @@ func TestAnyNodeAnswersForTheCluster(t *testing.T) {
 func TestLeaveAndDown(t *testing.T) {
 	run(t, 4, nil, func(r *rig) {
 		statuses := func(i int) map[string]string {
-			var c Cluster
+			var c adminapi.Cluster
 			r.ask(i, "GET", "/cluster", &c)
 			all := map[string]string{}
 			for _, m := range c.Members {
@@ -169,7 +170,7 @@ func TestLeaveAndDown(t *testing.T) {
 			}
 			return all
 		}
-		var e Effect
+		var e adminapi.Effect
 		for _, path := range []string{"/leave?dry-run=true&at=n4:1", "/down?dry-run=true&member=n3:1", "/shutdown?dry-run=true"} {
 			if r.ask(1, "POST", path, &e); !e.DryRun || e.Text == "" {
 				t.Errorf("%s: got %+v", path, e)
@@ -231,11 +232,11 @@ func TestOnlyTheTokenChangesAnything(t *testing.T) {
 		if status, text := r.ask(1, "POST", "/loglevel?level=debug&at=n2:1", nil); status != 403 {
 			t.Errorf("a command for a node that takes none: got %d %s", status, text)
 		}
-		r.ask(1, "POST", "/loglevel?level=debug&dry-run=true", &Effect{})
+		r.ask(1, "POST", "/loglevel?level=debug&dry-run=true", &adminapi.Effect{})
 		if r.Settle(); level.Level() != slog.LevelInfo {
 			t.Errorf("the level became %s", level.Level())
 		}
-		r.ask(1, "POST", "/loglevel?level=debug", &Effect{})
+		r.ask(1, "POST", "/loglevel?level=debug", &adminapi.Effect{})
 		if level.Level() != slog.LevelDebug {
 			t.Errorf("the level is %s", level.Level())
 		}
@@ -359,7 +360,7 @@ func TestWhyExplainsFailedJoin(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			var w Explanation
+			var w adminapi.Explanation
 			told := func() bool {
 				ask(k.T, h, "", "GET", "/why", &w)
 				return len(w.Reasons) > 0 && !slices.ContainsFunc(c.want, func(s string) bool { return !strings.Contains(w.Reasons[0], s) })
@@ -404,7 +405,7 @@ func TestShardsWhosePrimaryIsGone(t *testing.T) {
 			t.Fatal(err)
 		}
 		of := func(address string) (n int) {
-			var s Shards
+			var s adminapi.Shards
 			ask(k.T, h, "", "GET", "/shards", &s)
 			for _, one := range s.Shards {
 				if one.Primary == address {
@@ -431,16 +432,16 @@ func TestShardsWhosePrimaryIsGone(t *testing.T) {
 // What helps a store that cannot be used depends on the reason.
 func TestProblemsOfAStore(t *testing.T) {
 	for _, c := range []struct {
-		store        Store
+		store        adminapi.Store
 		text, remedy string
 	}{
-		{Store{Fault: "a copy", Unused: true}, "is not used: a copy", "its own directory"},
-		{Store{Fault: "sync failed"}, "has failed: sync failed", "check its disk"},
-		{Store{Full: true}, "accepts only deletions", "larger disk"},
-		{Store{Full: true, Fault: "no room"}, "even deletions fail", "free disk space"},
+		{adminapi.Store{Fault: "a copy", Unused: true}, "is not used: a copy", "its own directory"},
+		{adminapi.Store{Fault: "sync failed"}, "has failed: sync failed", "check its disk"},
+		{adminapi.Store{Full: true}, "accepts only deletions", "larger disk"},
+		{adminapi.Store{Full: true, Fault: "no room"}, "even deletions fail", "free disk space"},
 	} {
-		r := Report{Healthy: true, Store: &c.store}
-		if got := r.problems(Overview{}); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
+		r := adminapi.Report{Healthy: true, Store: &c.store}
+		if got := reportProblems(&r, adminapi.Overview{}); len(got) != 1 || !strings.Contains(got[0].Text, c.text) || !strings.Contains(got[0].Remedy, c.remedy) {
 			t.Errorf("%+v: got %+v, want %q and %q", c.store, got, c.text, c.remedy)
 		}
 	}
@@ -521,7 +522,7 @@ func TestReplacingRingDisksWhenHealthyLosesNothing(t *testing.T) {
 		k.Restart(1)
 		h := serve(1)
 		for well := false; !well; {
-			var o Overview
+			var o adminapi.Overview
 			ask(k.T, h, "", "GET", "/overview", &o)
 			well = len(o.Problems) == 0
 			time.Sleep(time.Second)
@@ -550,7 +551,7 @@ func TestFullDisksOfTheRingAndOfReplicatedData(t *testing.T) {
 			k.T.Fatal(err)
 		}
 		time.Sleep(2 * time.Second)
-		var o Overview
+		var o adminapi.Overview
 		ask(k.T, h, "", "GET", "/overview", &o)
 		for _, want := range []string{"the ring's disk is full", "in memory only: store: no room"} {
 			if !strings.Contains(fmt.Sprint(o.Problems), want) {
@@ -572,7 +573,7 @@ func takesIDsOnly() *store.Memory {
 // lack tells whether each shard lacks so many copies.
 func lack(k *clustertest.Kit, missing int) func() bool {
 	return func() bool {
-		return !slices.ContainsFunc(durableShards(k.Node(1)), func(s Shard) bool { return s.Primary == "" || s.Missing != missing })
+		return !slices.ContainsFunc(durableShards(k.Node(1)), func(s adminapi.Shard) bool { return s.Primary == "" || s.Missing != missing })
 	}
 }
 
@@ -588,12 +589,12 @@ func TestDurableEntities(t *testing.T) {
 		if _, err := durable.Ask[*wrapperspb.Int64Value](k.T.Context(), durable.Ref(k.Node(1), kind, "ada").With(wrapperspb.Int64(5))); err != nil {
 			t.Fatal(err)
 		}
-		var r Report
+		var r adminapi.Report
 		ask(k.T, h, "", "GET", "/node", &r)
-		if !slices.Equal(r.Kinds, []Kind{{Kind: "account", Durable: true, Entities: 1}}) || r.Store == nil || !r.Store.Ready {
+		if !slices.Equal(r.Kinds, []adminapi.Kind{{Kind: "account", Durable: true, Entities: 1}}) || r.Store == nil || !r.Store.Ready {
 			t.Errorf("got %+v", r)
 		}
-		var s Shards
+		var s adminapi.Shards
 		ask(k.T, h, "", "GET", "/shards", &s)
 		if len(s.Shards) != 4 || s.Shards[3].Primary != "n1:1" || s.Shards[3].Last != 16383 {
 			t.Errorf("got %+v", s)
@@ -619,7 +620,7 @@ func TestDurableEntities(t *testing.T) {
 func TestNodesRouteReportsUnreachableMembers(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		reasons := func(i int) (all []string) {
-			var list []Report
+			var list []adminapi.Report
 			r.ask(i, "GET", "/nodes", &list)
 			for _, one := range list {
 				all = append(all, one.Address+": "+one.Reason)
@@ -640,7 +641,7 @@ func TestNodesRouteReportsUnreachableMembers(t *testing.T) {
 func TestWhy(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		reasons := func(i int, address string) string {
-			var w Explanation
+			var w adminapi.Explanation
 			r.ask(i, "GET", "/why?member="+address, &w)
 			return w.Status + ": " + strings.Join(w.Reasons, "; ")
 		}
@@ -673,7 +674,7 @@ func TestWhy(t *testing.T) {
 // Slots that come and go are told with how many are left.
 func TestMoves(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
-		var own Report
+		var own adminapi.Report
 		r.ask(1, "GET", "/node", &own)
 		if len(own.Moves) != 0 {
 			t.Errorf("at rest: got %+v", own.Moves)
@@ -684,14 +685,14 @@ func TestMoves(t *testing.T) {
 			r.ask(1, "GET", "/node", &own)
 			return len(own.Moves) == 1 && own.Moves[0].Kind == "echo" && own.Moves[0].SlotsLeft <= own.Moves[0].Slots
 		})
-		r.Eventually("all have moved", func() bool { own = Report{}; r.ask(1, "GET", "/node", &own); return len(own.Moves) == 0 })
+		r.Eventually("all have moved", func() bool { own = adminapi.Report{}; r.ask(1, "GET", "/node", &own); return len(own.Moves) == 0 })
 	})
 }
 
 // Whoever drains the last member is told that nobody takes over.
 func TestLeaveWarnsAboutLastMember(t *testing.T) {
 	run(t, 1, nil, func(r *rig) {
-		var e Effect
+		var e adminapi.Effect
 		if r.ask(1, "POST", "/leave?dry-run=true", &e); !strings.Contains(e.Text, "the last member") {
 			t.Errorf("got %+v", e)
 		}
@@ -708,7 +709,7 @@ func TestQueryToUnreachableMemberFailsQuickly(t *testing.T) {
 	run(t, 3, nil, func(r *rig) {
 		r.Split([]int{1}, []int{2, 3}) // so nobody is removed
 		r.Eventually("n1 misses n2", func() bool {
-			var c Cluster
+			var c adminapi.Cluster
 			r.ask(1, "GET", "/cluster", &c)
 			return !c.Members[1].Reachable
 		})
@@ -742,7 +743,7 @@ func TestNodeThatHasLeftIsNoAlarm(t *testing.T) {
 			}
 			<-n.Done()
 			r := h.ownReport()
-			if got := r.problems(Overview{}); len(got) != 1 || got[0].Urgent != downed {
+			if got := reportProblems(&r, adminapi.Overview{}); len(got) != 1 || got[0].Urgent != downed {
 				k.T.Errorf("downed %t: with the status %q got %+v", downed, r.Status, got)
 			}
 		})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // backup streams a copy of the node's store, in place of the JSON of other commands.
@@ -35,7 +36,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.Close()
 	if dry {
-		respond(w, Effect{true, fmt.Sprintf("%d bytes are copied", c.Size())}, nil)
+		respond(w, adminapi.Effect{true, fmt.Sprintf("%d bytes are copied", c.Size())}, nil)
 		return
 	}
 	h.log.Info("admin command", "command", "backup", "from", r.RemoteAddr, "bytes", c.Size())

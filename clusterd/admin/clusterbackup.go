@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // routeClusterBackup starts the node's backup agent and registers its route.
@@ -30,7 +31,7 @@ func (h *Handler) backupCluster(w http.ResponseWriter, r *http.Request, agent *c
 	}
 	if dry {
 		plan, err := agent.Preview(r.Context())
-		respond(w, Effect{true, describeBackup(plan)}, err)
+		respond(w, adminapi.Effect{true, describeBackup(plan)}, err)
 		return
 	}
 	h.log.Info("admin command", "command", "backup-cluster", "from", r.RemoteAddr)

@@ -66,7 +66,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 
 // describeFullStop says what remains after all members have stopped.
 func (h *Handler) describeFullStop() string {
-	return cmp.Or(currentCluster(h.node).ifData("only stored data is kept"), "what the actors hold in memory is lost")
+	return cmp.Or(ifData(currentCluster(h.node), "only stored data is kept"), "what the actors hold in memory is lost")
 }
 
 // kindsOnlyOn returns the in-memory kinds that a node hosts and no remaining member does.
@@ -114,8 +114,8 @@ func (h *Handler) replicationWarning(ctx context.Context, address string) string
 	ctx, cancel := context.WithTimeout(ctx, time.Second) // the command itself needs the rest of relayTimeout
 	defer cancel()
 	o := h.survey(ctx)
-	own, risks := o.report(address), append(o.departureRisks(address), o.stopRisks(address)...)
-	if own.keepsNothing() || len(risks) == 0 {
+	own, risks := o.Report(address), append(departureRisks(o, address), stopRisks(o, address)...)
+	if own.KeepsNothing() || len(risks) == 0 {
 		return ""
 	}
 	return "; warning: " + strings.Join(risks, "; ")
@@ -211,7 +211,7 @@ func (h *Handler) needQuorum() error {
 	if !c.NoQuorum {
 		return nil
 	}
-	return refuse(http.StatusConflict, "this node has no quorum and cannot reach %s; use another node or start those members; if they are permanently lost, run recover first", abbreviate(c.unreachable()))
+	return refuse(http.StatusConflict, "this node has no quorum and cannot reach %s; use another node or start those members; if they are permanently lost, run recover first", abbreviate(c.Unreachable()))
 }
 
 func unreachable(members []clusterd.Member) (addresses []string) {

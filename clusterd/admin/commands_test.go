@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -28,7 +29,7 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 		r.Freeze(2)
 		r.Freeze(3)
 		r.Eventually("n1 misses the others", func() bool {
-			var c Cluster
+			var c adminapi.Cluster
 			r.ask(1, "GET", "/cluster", &c)
 			return !r.Node(1).MayAct() && !c.Members[1].Reachable
 		})
@@ -54,8 +55,8 @@ func TestCommandsThatNeedAQuorum(t *testing.T) {
 func TestDownAnswersOnceTheMemberIsRemoved(t *testing.T) {
 	run(t, 4, nil, func(r *rig) {
 		r.Kill(4)
-		r.ask(1, "POST", "/down?member=n4:1", new(Effect))
-		var c Cluster
+		r.ask(1, "POST", "/down?member=n4:1", new(adminapi.Effect))
+		var c adminapi.Cluster
 		if r.ask(1, "GET", "/cluster", &c); len(c.Members) != 3 {
 			r.T.Errorf("after the answer: got %d members, want 3", len(c.Members))
 		}
@@ -103,7 +104,7 @@ func TestDownOfRelayingNodeStillResponds(t *testing.T) {
 		r.Slow(1, 3, 50*time.Millisecond)
 		r.Slow(2, 3, 50*time.Millisecond)
 		first := r.Node(1).Self().UID
-		r.ask(1, "POST", "/down?member=n1:1&at=n2:1", new(Effect))
+		r.ask(1, "POST", "/down?member=n1:1&at=n2:1", new(adminapi.Effect))
 		r.Eventually("n1 is removed", func() bool { return r.Node(1).Self().UID != first })
 	})
 }
@@ -116,7 +117,7 @@ func TestSlotsOfADurableKind(t *testing.T) {
 		if err != nil {
 			k.T.Fatal(err)
 		}
-		var s Shards
+		var s adminapi.Shards
 		if ask(k.T, h, "", "GET", "/shards?kind=account", &s); len(s.Kinds) != 0 || len(s.Shards) != 4 {
 			k.T.Errorf("got %+v, want the 4 shards", s)
 		}

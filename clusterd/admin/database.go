@@ -3,34 +3,28 @@ package admin
 import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/slots"
 )
-
-// Database is a node's view of the external database that stores its typed entities.
-type Database struct {
-	System      string `json:"system"`       // such as "PostgreSQL"
-	Available   bool   `json:"available"`    // the node's latest renewal of its lease has succeeded
-	CachedBytes int64  `json:"cached_bytes"` // size of the entities in the node's memory
-}
 
 func databaseStatus(n *clusterd.Node) (entities.StoreStatus, bool) {
 	return entities.Of(n.System()).StoreStatus()
 }
 
 // databaseOf returns nil unless the node stores entities in an external database.
-func databaseOf(n *clusterd.Node) *Database {
+func databaseOf(n *clusterd.Node) *adminapi.Database {
 	s, ok := databaseStatus(n)
 	if !ok {
 		return nil
 	}
-	return &Database{System: s.Name, Available: s.Available, CachedBytes: s.CachedBytes}
+	return &adminapi.Database{System: s.Name, Available: s.Available, CachedBytes: s.CachedBytes}
 }
 
 // databaseShards have no replicas, because replication is up to the database.
-func databaseShards(s entities.StoreStatus) (all []Shard) {
+func databaseShards(s entities.StoreStatus) (all []adminapi.Shard) {
 	span := slots.Count / len(s.Shards)
 	for i, owner := range s.Shards {
-		shard := Shard{Shard: i, First: uint16(i * span), Last: uint16((i+1)*span - 1), Primary: owner.Primary, Replicas: []string{}, Epoch: owner.Run}
+		shard := adminapi.Shard{Shard: i, First: uint16(i * span), Last: uint16((i+1)*span - 1), Primary: owner.Primary, Replicas: []string{}, Epoch: owner.Run}
 		if owner.Planned != owner.Primary {
 			shard.MovingTo = owner.Planned
 		}
@@ -53,6 +47,6 @@ func (c collector) database(to metricSink) {
 	shardsWithoutPrimary(to, databaseShards(s))
 }
 
-func shardsWithoutPrimary(to metricSink, shards []Shard) {
+func shardsWithoutPrimary(to metricSink, shards []adminapi.Shard) {
 	gauge(to, "store_shards_without_primary", "Shards in the cluster that have no primary, so their entities are unavailable. Cluster-wide.", withoutPrimary(shards))
 }

@@ -10,7 +10,8 @@
 //	}
 //	return node.Run(ctx)
 //
-// GET / lists the routes. The pandoctl command is a client for them.
+// GET / lists the routes. The pandoctl command is a client for them. The keys of their JSON responses are described in
+// https://github.com/pando-go/pando/tree/main/clusterd/internal/operations/inspect.
 //
 // # Access
 //

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/operations/drain"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -23,7 +24,7 @@ type drainPart struct {
 	service string
 	name    string // of its data, in the plural
 	// gaps returns the number of replicas that the cluster lacks, and the members that have the others.
-	gaps func(Overview) (missing int, holders []string)
+	gaps func(adminapi.Overview) (missing int, holders []string)
 }
 
 // drainParts returns the parts to drain, and why the others cannot be drained. A part whose drain has begun
@@ -44,8 +45,8 @@ func drainParts(n *clusterd.Node) (parts []drainPart, obstacles []string) {
 			parts = append(parts, p)
 		}
 	}
-	add("durable", drainPart{name: "shards", gaps: Overview.shardGaps})
-	add("ring", drainPart{name: "ring ranges", gaps: Overview.ringGaps})
+	add("durable", drainPart{name: "shards", gaps: shardGaps})
+	add("ring", drainPart{name: "ring ranges", gaps: ringGaps})
 	return parts, obstacles
 }
 
@@ -163,7 +164,7 @@ func (h *Handler) drainWaits(r *http.Request, parts []drainPart) (waits []string
 		missing, holders := p.gaps(o)
 		if missing > 0 {
 			waits = append(waits, fmt.Sprintf("%d replicas of %s are still missing on other nodes", missing, p.name))
-		} else if unsound := o.unsound(holders); len(unsound) > 0 {
+		} else if unsound := unsoundHolders(o, holders); len(unsound) > 0 {
 			waits = append(waits, fmt.Sprintf("the %s on %s are unreachable, faulty or catching up", p.name, abbreviate(unsound)))
 		}
 	}
@@ -173,7 +174,7 @@ func (h *Handler) drainWaits(r *http.Request, parts []drainPart) (waits []string
 // otherDrains returns the other members that are up and being drained.
 func (h *Handler) otherDrains(ctx context.Context) (addresses []string) {
 	for _, n := range h.reports(ctx) {
-		draining := slices.ContainsFunc(n.Findings, func(p Problem) bool { return p.Code == health.Draining.Code })
+		draining := slices.ContainsFunc(n.Findings, func(p adminapi.Problem) bool { return p.Code == health.Draining.Code })
 		if draining && n.Status == member.Up.String() && n.Address != h.node.Self().Address {
 			addresses = append(addresses, n.Address)
 		}
@@ -196,16 +197,16 @@ func (p drainPart) competition(n *clusterd.Node, draining []string) string {
 	return fmt.Sprintf("%d nodes would remain for %d replicas while another drain lasts, of %s", remaining, p.Factor, abbreviate(rivals))
 }
 
-func (o Overview) shardGaps() (missing int, holders []string) {
+func shardGaps(o adminapi.Overview) (missing int, holders []string) {
 	for _, s := range o.Shards.Shards {
 		holders = append(append(holders, s.Primary), s.Replicas...)
 	}
 	return missingCopies(o.Shards.Shards), holders
 }
 
-func (o Overview) ringGaps() (missing int, holders []string) {
+func ringGaps(o adminapi.Overview) (missing int, holders []string) {
 	for _, n := range o.Nodes {
-		m, _ := o.Cluster.member(n.Address)
+		m, _ := o.Cluster.Member(n.Address)
 		if n.Ring != nil {
 			missing += max(n.Ring.Missing, n.Ring.Filling)
 		}
@@ -216,12 +217,12 @@ func (o Overview) ringGaps() (missing int, holders []string) {
 	return missing, holders
 }
 
-// unsound returns those of the given members whose replicas may be incomplete.
-func (o Overview) unsound(holders []string) (addresses []string) {
-	behind := o.replicasBehind()
+// unsoundHolders returns those of the given members whose replicas may be incomplete.
+func unsoundHolders(o adminapi.Overview, holders []string) (addresses []string) {
+	behind := replicasBehind(o)
 	for _, n := range o.Nodes {
 		silent := n.Kinds == nil && !n.NoAdmin
-		if (silent || !n.storesIntact() || behind[n.Address] > 0) && slices.Contains(holders, n.Address) {
+		if (silent || !storesIntact(&n) || behind[n.Address] > 0) && slices.Contains(holders, n.Address) {
 			addresses = append(addresses, n.Address)
 		}
 	}

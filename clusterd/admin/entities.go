@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/sharding/meter"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
@@ -54,16 +55,16 @@ func (h *Handler) hasToken(r *http.Request) bool {
 // entityHost returns a member that can answer a request about entities if this node cannot, and
 // otherwise "".
 func (h *Handler) entityHost(r *http.Request) string {
-	var suits func(Kind) bool
+	var suits func(adminapi.Kind) bool
 	switch name := r.FormValue("kind"); r.URL.Path {
 	case "/entity":
 		if _, hosted := h.hostedKind(name); !hosted {
-			suits = func(k Kind) bool { return k.Kind == name || k.Kind == shardstate.TypedPrefix+name }
+			suits = func(k adminapi.Kind) bool { return k.Kind == name || k.Kind == shardstate.TypedPrefix+name }
 		}
 	case "/list", "/dump", "/purge", "/state", "/replace-state", "/cancel", "/delete", "/delete-item", "/clear-map", "/retry", "/discard",
 		"/index", "/reindex", "/projections", "/drop-projection", "/resume-projection", "/skip-event", "/rebuild-projection", "/start-rebuild":
 		if !typedStats(h.node).Hosted && r.FormValue("running") != "true" {
-			suits = func(k Kind) bool { return shardstate.IsTyped(k.Kind) }
+			suits = func(k adminapi.Kind) bool { return shardstate.IsTyped(k.Kind) }
 		}
 	}
 	if suits == nil || r.Form.Has("at") {

@@ -14,20 +14,11 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // keepAliveEvery is the interval between keepalive comments on an event stream.
 const keepAliveEvery = 15 * time.Second
-
-// Event is one event of GET /events. A snapshot comes first, then each change.
-type Event struct {
-	Type    string   `json:"type"` // its name in package engine, such as MemberChanged
-	Text    string   `json:"text"` // human-readable description
-	Cluster *Cluster `json:"cluster,omitempty"`
-	Member  *Member  `json:"member,omitempty"`
-	Cause   string   `json:"cause,omitempty"` // cause of a removal, as in engine.SelfRemoved; "" if none or unknown
-	Lost    bool     `json:"lost,omitempty"`  // the member has reported that its leave has lost queued work, messages or a state
-}
 
 func (h *Handler) events(w http.ResponseWriter, r *http.Request) {
 	if err := checkArguments(r.Form, []string{"at"}); err != nil {
@@ -94,8 +85,8 @@ func (h *Handler) eventText(e clusterd.Event) string {
 	return fmt.Sprintf("event: %s\ndata: %s\n\n", ev.Type, data)
 }
 
-func eventOf(node string, e clusterd.Event) Event {
-	ev := Event{Type: strings.TrimPrefix(fmt.Sprintf("%T", e), "engine."), Text: e.String()}
+func eventOf(node string, e clusterd.Event) adminapi.Event {
+	ev := adminapi.Event{Type: strings.TrimPrefix(fmt.Sprintf("%T", e), "engine."), Text: e.String()}
 	about := func(m clusterd.Member) { row := memberOf(m); ev.Member = &row }
 	switch e := e.(type) {
 	case clusterd.Snapshot:

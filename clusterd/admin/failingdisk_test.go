@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/faultydisk"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -145,7 +146,7 @@ func (r *diskRig) wantReplaced() {
 	if err := r.Node(3).Run(r.T.Context()); !strings.Contains(fmt.Sprint(err), "the disk keeps failing") || errors.Is(err, clusterd.ErrRemoved) {
 		r.T.Errorf("Run: got %v, want the error of the disk", err)
 	}
-	var o Overview
+	var o adminapi.Overview
 	r.ask(1, "GET", "/overview", &o)
 	if gone := o.Cluster.Removed; len(gone) != 1 || gone[0].Cause != "left" {
 		r.T.Errorf("got the removals %+v, want one leave", gone)

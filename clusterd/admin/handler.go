@@ -19,6 +19,7 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // These limit the concurrent requests and streams, and the size of a request's body. Probes are exempt from
@@ -173,12 +174,6 @@ func (h *Handler) routeQuery(path, about string, f func(r *http.Request) (any, e
 	})
 }
 
-// Effect is the response to a command.
-type Effect struct {
-	DryRun bool   `json:"dry_run"`
-	Text   string `json:"text"` // what the command did, or would do in a dry run
-}
-
 // routeCommand registers a POST route. f returns the description and the effect; args are its
 // arguments.
 func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (string, effect, error), args ...string) {
@@ -189,7 +184,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		}
 		text, do, err := f(r)
 		if err != nil || dry {
-			return Effect{dry, text}, err
+			return adminapi.Effect{dry, text}, err
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()
@@ -206,7 +201,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		}
 		log.Info("admin command")
 		h.timeline.logCommand(name, text)
-		return Effect{Text: text}, nil
+		return adminapi.Effect{Text: text}, nil
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 const (
@@ -45,7 +46,7 @@ func (t *timeline) recordEvents(node *clusterd.Node) {
 }
 
 // logText describes an event, or returns "" if it is of no interest to operators.
-func logText(e Event) string {
+func logText(e adminapi.Event) string {
 	switch e.Type {
 	case "Snapshot":
 		return fmt.Sprintf("%s began to record events", e.Cluster.Node)

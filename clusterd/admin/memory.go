@@ -8,31 +8,15 @@ import (
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
-// Memory compares the memory that a process cannot give back with the limit that it is closest to:
-// either its anonymous memory with the size of its container or machine, which is known on Linux
-// only, or its live heap with GOMEMLIMIT or the default that replaces it.
-type Memory struct {
-	Used  uint64 `json:"used_bytes"`
-	Limit uint64 `json:"limit_bytes"` // 0 if no limit is known
-}
-
-func (m Memory) fraction() float64 {
-	if m.Limit == 0 {
-		return 0
-	}
-	return float64(m.Used) / float64(m.Limit)
-}
-
-func (m Memory) high() bool { return m.fraction() > 0.9 }
-
-func memoryOf(n *clusterd.Node) Memory {
-	var heap, machine Memory
+func memoryOf(n *clusterd.Node) adminapi.Memory {
+	var heap, machine adminapi.Memory
 	heap.Used, heap.Limit = n.System().ServiceHandle().Memory().Reading()
 	machine.Used, machine.Limit = proclimit.Machine(os.DirFS("/"))
-	if machine.fraction() > heap.fraction() {
+	if machine.Fraction() > heap.Fraction() {
 		return machine
 	}
 	return heap
@@ -46,13 +30,13 @@ const (
 )
 
 // memoryFindings reports a node that is short of memory, with the likely causes.
-func memoryFindings(n *clusterd.Node, m Memory) []health.Finding {
+func memoryFindings(n *clusterd.Node, m adminapi.Memory) []health.Finding {
 	gauge := n.System().ServiceHandle().Memory()
 	texts := []string{fmt.Sprintf("its process uses %d of %d MB of memory", m.Used>>20, m.Limit>>20)}
 	if gauge.Full() {
 		live, limit := gauge.Reading()
 		texts[0] = fmt.Sprintf("its live heap takes %d of %d MB, so it refuses new entities, and messages for receivers with a backlog", live>>20, limit>>20)
-	} else if !m.high() {
+	} else if !m.High() {
 		return nil
 	}
 	var remedies []string

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
@@ -45,7 +46,7 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 					c.receiver(n, i).Tell(100 * time.Millisecond)
 				}
 				time.Sleep(6 * time.Second)
-				if found := memoryFindings(n, Memory{}); found != nil {
+				if found := memoryFindings(n, adminapi.Memory{}); found != nil {
 					k.T.Errorf("below the limit: got %+v", found)
 				}
 				n.System().ServiceHandle().Memory().Set(80<<20, 100<<20)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -57,7 +58,7 @@ func (c collector) Collect(out chan<- prometheus.Metric) {
 // peers reports all clients as one peer. Each has a unique name, and a series for each would pile up
 // in the metrics store.
 func (c collector) peers(to metricSink) {
-	clients := Peer{Address: "clients"}
+	clients := adminapi.Peer{Address: "clients"}
 	for _, p := range peersOf(c.node) {
 		if actor.IsTunnelAddress(p.Address) {
 			clients.Queued, clients.AckLatency = clients.Queued+p.Queued, max(clients.AckLatency, p.AckLatency)
@@ -74,7 +75,7 @@ func (c collector) peers(to metricSink) {
 	queues(to, clients)
 }
 
-func queues(to metricSink, p Peer) {
+func queues(to metricSink, p adminapi.Peer) {
 	gauge(to, "peer_queued_bytes", "Bytes of messages to a peer that are unsent or unacknowledged.", p.Queued, "peer", p.Address)
 	gauge(to, "peer_ack_latency_seconds", "Recent acknowledgement latency of the slowest lane to a peer. Under steady traffic, acknowledgements are delayed by up to 40 ms.", p.AckLatency, "peer", p.Address)
 }

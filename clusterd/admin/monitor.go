@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding"
 )
 
@@ -29,14 +30,14 @@ func newMonitor(node *clusterd.Node) *monitor {
 }
 
 // overview returns an Overview with this node's report only.
-func (m *monitor) overview() Overview {
-	o := Overview{Cluster: currentCluster(m.node), Nodes: []Report{m.report()}, Shards: Shards{Shards: durableShards(m.node)}}
+func (m *monitor) overview() adminapi.Overview {
+	o := adminapi.Overview{Cluster: currentCluster(m.node), Nodes: []adminapi.Report{m.report()}, Shards: adminapi.Shards{Shards: durableShards(m.node)}}
 	o.Problems = allProblems(m.node, o)
 	return o
 }
 
 // findings returns the problems that do not follow from other fields of the node's report.
-func (m *monitor) findings(r *Report) (all problemList) {
+func (m *monitor) findings(r *adminapi.Report) (all problemList) {
 	found := append(health.Findings(m.node.System()), entityFindings(m.node)...)
 	found = slices.Concat(found, unsavedFindings(m.node), m.names.findings(), drainFindings(m.node), memoryFindings(m.node, r.Memory))
 	for _, f := range found {
@@ -54,7 +55,7 @@ func (m *monitor) findings(r *Report) (all problemList) {
 }
 
 // messageFindings reports messages that are parked, or were dropped recently.
-func (m *monitor) messageFindings(r *Report) (all problemList) {
+func (m *monitor) messageFindings(r *adminapi.Report) (all problemList) {
 	if n := typedStats(m.node).Parked; n > 0 {
 		all.add(health.SendsParked, r.Address, fmt.Sprintf("failed sends of typed entities are parked: %d", n),
 			"list them with pandoctl parked and fix the cause, then run pandoctl retry ID or pandoctl discard ID")

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
 	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/remote/memnet"
 )
 
@@ -61,9 +62,9 @@ func runWithDNS(t *testing.T, fault lookupFunc, f func(r *rig, faulty *atomic.Bo
 }
 
 func (r *rig) reportsUnresolvedName() bool {
-	var o Overview
+	var o adminapi.Overview
 	r.ask(1, "GET", "/overview", &o)
-	return slices.ContainsFunc(o.Problems, func(p Problem) bool { return p.Code == "address_unresolved" })
+	return slices.ContainsFunc(o.Problems, func(p adminapi.Problem) bool { return p.Code == "address_unresolved" })
 }
 
 func TestSafeToStopLooksUpNames(t *testing.T) {

@@ -2,22 +2,12 @@ package admin
 
 import (
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
-// Traffic counts the messages and bytes that a node has exchanged with other nodes since it
-// started.
-type Traffic struct {
-	Sent          uint64  `json:"sent"` // actor messages
-	Received      uint64  `json:"received"`
-	SentBytes     uint64  `json:"sent_bytes"`
-	ReceivedBytes uint64  `json:"received_bytes"`
-	Queued        int     `json:"queued_bytes"`        // unsent or unacknowledged
-	AckLatency    float64 `json:"ack_latency_seconds"` // recent latency of the slowest peer
-}
-
-func trafficOf(n *clusterd.Node) Traffic {
+func trafficOf(n *clusterd.Node) adminapi.Traffic {
 	s := n.TransportStats()
-	t := Traffic{Sent: s.Sent, Received: s.Received, SentBytes: s.SentBytes, ReceivedBytes: s.ReceivedBytes}
+	t := adminapi.Traffic{Sent: s.Sent, Received: s.Received, SentBytes: s.SentBytes, ReceivedBytes: s.ReceivedBytes}
 	for _, p := range peersOf(n) {
 		t.Queued += p.Queued
 		t.AckLatency = max(t.AckLatency, p.AckLatency)
@@ -25,25 +15,14 @@ func trafficOf(n *clusterd.Node) Traffic {
 	return t
 }
 
-// Peer is an element of the response to GET /peers: the traffic with one peer since first contact.
-type Peer struct {
-	Address    string            `json:"address"`
-	Sent       uint64            `json:"sent"`
-	Received   uint64            `json:"received"`
-	Connects   uint64            `json:"connects"` // reconnects included
-	Queued     int               `json:"queued_bytes"`
-	AckLatency float64           `json:"ack_latency_seconds"` // recent latency of the slowest lane
-	Dropped    map[string]uint64 `json:"dropped"`             // messages that became dead letters here, by reason
-}
-
 // peersOf returns a node's peers. It omits removed ones, which would accumulate as addresses change.
-func peersOf(n *clusterd.Node) []Peer {
-	all := []Peer{}
+func peersOf(n *clusterd.Node) []adminapi.Peer {
+	all := []adminapi.Peer{}
 	for _, s := range n.PeerStats() {
 		if s.Removed {
 			continue
 		}
-		p := Peer{Address: s.Address, Queued: s.Queued, Dropped: map[string]uint64{
+		p := adminapi.Peer{Address: s.Address, Queued: s.Queued, Dropped: map[string]uint64{
 			"full": s.Dropped.Full, "node_removed": s.Dropped.NodeRemoved, "not_portable": s.Dropped.NotPortable, "other": s.Dropped.Other,
 		}}
 		for _, l := range s.Lanes {

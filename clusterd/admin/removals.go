@@ -8,18 +8,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/seedjoin/member"
 )
-
-// Removal records that a member was removed from the cluster.
-type Removal struct {
-	Address string    `json:"address"`
-	UID     string    `json:"uid"`
-	Time    time.Time `json:"time"`
-	// Cause is left, overdue, unreachable, down or replaced. It is unknown if the removal was not observed.
-	Cause    string `json:"cause"`
-	Rejoined bool   `json:"rejoined,omitempty"` // a member runs at this address again
-}
 
 const (
 	maxRemovals   = 32
@@ -30,7 +21,7 @@ const (
 // removalLog keeps the latest removal of each address in memory.
 type removalLog struct {
 	mu      sync.Mutex
-	entries []Removal // newest first
+	entries []adminapi.Removal // newest first
 }
 
 // follow records removals until the node stops.
@@ -57,24 +48,24 @@ func (l *removalLog) follow(n *clusterd.Node) {
 	}
 }
 
-func removalOf(m clusterd.Member, cause string) Removal {
-	return Removal{Address: m.Address, UID: memberOf(m).UID, Time: time.Now().UTC(), Cause: cmp.Or(cause, unknownCause)}
+func removalOf(m clusterd.Member, cause string) adminapi.Removal {
+	return adminapi.Removal{Address: m.Address, UID: memberOf(m).UID, Time: time.Now().UTC(), Cause: cmp.Or(cause, unknownCause)}
 }
 
-func (l *removalLog) add(r Removal) {
+func (l *removalLog) add(r adminapi.Removal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	switch i := slices.IndexFunc(l.entries, func(old Removal) bool { return old.Address == r.Address }); {
+	switch i := slices.IndexFunc(l.entries, func(old adminapi.Removal) bool { return old.Address == r.Address }); {
 	case i < 0:
 		l.entries = append(l.entries, r)
-	case r.supersedes(l.entries[i]):
+	case supersedes(r, l.entries[i]):
 		l.entries[i] = r
 	}
-	slices.SortStableFunc(l.entries, func(a, b Removal) int { return b.Time.Compare(a.Time) })
+	slices.SortStableFunc(l.entries, func(a, b adminapi.Removal) int { return b.Time.Compare(a.Time) })
 	l.entries = l.entries[:min(len(l.entries), maxRemovals)]
 }
 
-func (r Removal) supersedes(old Removal) bool {
+func supersedes(r adminapi.Removal, old adminapi.Removal) bool {
 	if r.UID == old.UID {
 		return old.Cause == unknownCause && r.Cause != unknownCause
 	}
@@ -82,14 +73,14 @@ func (r Removal) supersedes(old Removal) bool {
 }
 
 // list merges another member's records into the log, and returns the recent removals.
-func (l *removalLog) list(c Cluster, others []Removal) (all []Removal) {
+func (l *removalLog) list(c adminapi.Cluster, others []adminapi.Removal) (all []adminapi.Removal) {
 	for _, r := range others {
 		l.add(r)
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, r := range l.entries {
-		if m, isMember := c.member(r.Address); m.UID != r.UID && time.Since(r.Time) < maxRemovalAge {
+		if m, isMember := c.Member(r.Address); m.UID != r.UID && time.Since(r.Time) < maxRemovalAge {
 			r.Rejoined = isMember
 			all = append(all, r)
 		}
@@ -98,22 +89,22 @@ func (l *removalLog) list(c Cluster, others []Removal) (all []Removal) {
 }
 
 // earlierRemovals asks the oldest member that has replied, since it has seen the most.
-func (h *Handler) earlierRemovals(ctx context.Context, o Overview) []Removal {
-	var oldest Member
+func (h *Handler) earlierRemovals(ctx context.Context, o adminapi.Overview) []adminapi.Removal {
+	var oldest adminapi.Member
 	for _, n := range o.Nodes {
-		if m, _ := o.Cluster.member(n.Address); n.Kinds != nil && m.AgeRank > 0 && (oldest.AgeRank == 0 || m.AgeRank < oldest.AgeRank) {
+		if m, _ := o.Cluster.Member(n.Address); n.Kinds != nil && m.AgeRank > 0 && (oldest.AgeRank == 0 || m.AgeRank < oldest.AgeRank) {
 			oldest = m
 		}
 	}
-	var reply Cluster
+	var reply adminapi.Cluster
 	if oldest.Address == "" || oldest.Address == o.Cluster.Node || h.get(ctx, oldest.Address, "/cluster", &reply) != nil {
 		return nil
 	}
 	return reply.Removed
 }
 
-// describe explains a removal in a sentence.
-func (r Removal) describe() string {
+// describeRemoval explains a removal in a sentence.
+func describeRemoval(r adminapi.Removal) string {
 	because := map[string]string{
 		member.CauseLeft.String():        " because it left gracefully",
 		member.CauseOverdue.String():     " because it did not finish leaving in time",

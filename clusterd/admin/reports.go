@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // maxParallelReports is how many members are asked at a time.
@@ -25,14 +26,14 @@ func (h *Handler) reportTimeout() time.Duration {
 // reports returns the response to GET /nodes: the report of each member, sorted by address. A member that
 // does not respond is reported as unhealthy for that reason. A node that is not a member returns only its
 // own report, which says why.
-func (h *Handler) reports(ctx context.Context) []Report {
+func (h *Handler) reports(ctx context.Context) []adminapi.Report {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	members := h.node.View().Members
 	if !slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Address == h.node.Self().Address }) {
-		return []Report{h.ownReport()}
+		return []adminapi.Report{h.ownReport()}
 	}
-	all := make([]Report, len(members))
+	all := make([]adminapi.Report, len(members))
 	free := make(chan struct{}, maxParallelReports)
 	var asking sync.WaitGroup
 	for i, m := range members {
@@ -48,8 +49,8 @@ func (h *Handler) reports(ctx context.Context) []Report {
 
 // reportOf returns a member's report. If it cannot be fetched, it returns the member's status and the
 // reason.
-func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
-	report, err := Report{}, errors.New("it is unreachable")
+func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) adminapi.Report {
+	report, err := adminapi.Report{}, errors.New("it is unreachable")
 	switch {
 	case m.Address == h.node.Self().Address:
 		return h.ownReport()
@@ -57,7 +58,7 @@ func (h *Handler) reportOf(ctx context.Context, m clusterd.Member) Report {
 		err = h.get(ctx, m.Address, "/node", &report)
 	}
 	if err != nil {
-		return Report{
+		return adminapi.Report{
 			Address: m.Address, Status: m.Status.String(), Reason: strings.Replace(reason(err), m.Address, "it", 1),
 			NoAdmin: errors.As(err, &noAdminError{}),
 		}

@@ -3,6 +3,8 @@ package admin
 import (
 	"strings"
 	"testing"
+
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 func TestAbsentSeeds(t *testing.T) {
@@ -14,12 +16,12 @@ func TestAbsentSeeds(t *testing.T) {
 		"one has another name":    {"localhost:1 127.0.0.1:2", "127.0.0.1:1 127.0.0.1:2", "", ""},
 		"this node is no member":  {"a:1 b:1", "", "a:1", ""},
 	} {
-		var c Cluster
+		var c adminapi.Cluster
 		for address := range strings.FieldsSeq(test.members) {
-			c.Members = append(c.Members, Member{Address: address})
+			c.Members = append(c.Members, adminapi.Member{Address: address})
 		}
 		for address := range strings.FieldsSeq(test.removed) {
-			c.Removed = append(c.Removed, Removal{Address: address})
+			c.Removed = append(c.Removed, adminapi.Removal{Address: address})
 		}
 		if got := strings.Join(absentSeeds(strings.Fields(test.seeds), c).Seeds, " "); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)

@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/remote/memnet"
 )
 
@@ -65,9 +66,9 @@ func TestEventsUntilTheNodeEnds(t *testing.T) {
 		}
 		defer resp.Body.Close()
 		lines := bufio.NewScanner(resp.Body)
-		next := func(kind string) Event {
+		next := func(kind string) adminapi.Event {
 			for lines.Scan() {
-				var e Event
+				var e adminapi.Event
 				if data, ok := strings.CutPrefix(lines.Text(), "data: "); !ok {
 					continue
 				} else if err := json.Unmarshal([]byte(data), &e); err != nil {
@@ -78,7 +79,7 @@ func TestEventsUntilTheNodeEnds(t *testing.T) {
 				}
 			}
 			t.Fatalf("no %s came: %v", kind, lines.Err())
-			return Event{}
+			return adminapi.Event{}
 		}
 		if e := next("Snapshot"); e.Cluster == nil || len(e.Cluster.Members) != 3 {
 			t.Errorf("at first: got %+v", e)

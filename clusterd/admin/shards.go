@@ -8,49 +8,16 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
-// Shards is the response to GET /shards: the placement of entities as one node knows it.
-type Shards struct {
-	Kinds  []Placement `json:"kinds"`
-	Shards []Shard     `json:"shards,omitempty"` // shards of durable entities, shared by all durable kinds
-}
-
-// Placement describes which nodes own the slots of a kind.
-type Placement struct {
-	Kind  string         `json:"kind"`
-	Slots map[string]int `json:"slots"` // number of slots per node address
-	// Ranges lists the slots. It is set only if the request named the kind.
-	Ranges []Range `json:"ranges,omitempty"`
-}
-
-// Range is a sequence of consecutive slots on one node.
-type Range struct {
-	First   uint16 `json:"first"`
-	Last    uint16 `json:"last"` // inclusive
-	Address string `json:"address"`
-	Epoch   uint64 `json:"epoch"` // a higher one is newer
-}
-
-// Shard is a group of slots whose durable entities are replicated together.
-type Shard struct {
-	Shard    int      `json:"shard"`
-	First    uint16   `json:"first"`
-	Last     uint16   `json:"last"`
-	Primary  string   `json:"primary"`             // "" if no primary is known
-	Replicas []string `json:"replicas"`            // the other nodes that have its data
-	Missing  int      `json:"missing"`             // replicas that it is short of the replication factor
-	MovingTo string   `json:"moving_to,omitempty"` // the target of the primary's hand-off
-	Epoch    uint64   `json:"epoch"`
-}
-
 func (h *Handler) shards(r *http.Request) (any, error) {
 	wanted, kinds := r.FormValue("kind"), allKinds(h.node)
 	stored := storedKinds(h.node)
-	var nodes []Report
+	var nodes []adminapi.Report
 	if s := storeOf(h.node); s != nil && s.Replicas == 0 { // a proxy does not know the replication factor
 		nodes = h.reports(r.Context())
 	}
@@ -58,16 +25,16 @@ func (h *Handler) shards(r *http.Request) (any, error) {
 	case wanted == "":
 		return h.placements(h.clusterShards(r.Context(), nodes)), nil
 	case slices.Contains(kinds, wanted):
-		return Shards{Kinds: []Placement{placementOf(h.node, wanted, true)}}, nil
+		return adminapi.Shards{Kinds: []adminapi.Placement{placementOf(h.node, wanted, true)}}, nil
 	case slices.Contains(stored, wanted): // all durable kinds are in the same shards
-		return Shards{Kinds: []Placement{}, Shards: h.clusterShards(r.Context(), nodes)}, nil
+		return adminapi.Shards{Kinds: []adminapi.Placement{}, Shards: h.clusterShards(r.Context(), nodes)}, nil
 	}
 	return nil, refuse(http.StatusNotFound, "no member hosts entities of kind %q; the kinds are: %s", wanted, cmp.Or(abbreviate(slices.Concat(stored, kinds)), "none"))
 }
 
 // placements returns the placements of all kinds, together with the given durable shards.
-func (h *Handler) placements(shards []Shard) Shards {
-	answer := Shards{Kinds: []Placement{}, Shards: shards}
+func (h *Handler) placements(shards []adminapi.Shard) adminapi.Shards {
+	answer := adminapi.Shards{Kinds: []adminapi.Placement{}, Shards: shards}
 	for _, kind := range allKinds(h.node) {
 		answer.Kinds = append(answer.Kinds, placementOf(h.node, kind, false))
 	}
@@ -83,9 +50,9 @@ func (h *Handler) lacksShards() bool {
 }
 
 // shardsHost returns a member that keeps durable shards and has replied, or "".
-func shardsHost(nodes []Report) string {
+func shardsHost(nodes []adminapi.Report) string {
 	for _, n := range nodes {
-		if n.Database != nil || n.hostsShards() {
+		if n.Database != nil || n.HostsShards() {
 			return n.Address
 		}
 	}
@@ -94,17 +61,17 @@ func shardsHost(nodes []Report) string {
 
 // clusterShards returns the durable shards as this node knows them if it is a host, and otherwise as a
 // host does.
-func (h *Handler) clusterShards(ctx context.Context, nodes []Report) []Shard {
-	var reply Shards
-	own := Report{Store: storeOf(h.node)}
-	if host := shardsHost(nodes); host != "" && !own.hostsShards() && databaseOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
+func (h *Handler) clusterShards(ctx context.Context, nodes []adminapi.Report) []adminapi.Shard {
+	var reply adminapi.Shards
+	own := adminapi.Report{Store: storeOf(h.node)}
+	if host := shardsHost(nodes); host != "" && !own.HostsShards() && databaseOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
 		return reply.Shards
 	}
 	return durableShards(h.node)
 }
 
 // durableShards returns this node's table, which is empty without durable entities.
-func durableShards(n *clusterd.Node) (all []Shard) {
+func durableShards(n *clusterd.Node) (all []adminapi.Shard) {
 	if s, ok := databaseStatus(n); ok {
 		all = databaseShards(s)
 	} else {
@@ -123,10 +90,10 @@ func durableShards(n *clusterd.Node) (all []Shard) {
 }
 
 // replicatedShards returns the shards that the members store themselves.
-func replicatedShards(n *clusterd.Node) (all []Shard) {
+func replicatedShards(n *clusterd.Node) (all []adminapi.Shard) {
 	status, _ := durable.StatusOf(n)
 	for _, row := range durableRows(n) {
-		s := Shard{Shard: row.Shard, First: row.First, Last: row.Last, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
+		s := adminapi.Shard{Shard: row.Shard, First: row.First, Last: row.Last, Replicas: append([]string{}, row.Replicas...), Epoch: row.Epoch}
 		if row.Voters > 0 { // otherwise its replicas are not known yet, so it must not look complete
 			s.Primary, s.MovingTo = row.Primary, row.To
 			s.Missing = max(max(row.Voters, status.Replicas)-boolInt(s.Primary != "")-len(s.Replicas), 0)
@@ -167,7 +134,7 @@ func hasCopy(n *clusterd.Node, slot uint16) bool {
 }
 
 // withoutPrimary counts the shards whose entities are unavailable because there is no primary.
-func withoutPrimary(shards []Shard) (n int) {
+func withoutPrimary(shards []adminapi.Shard) (n int) {
 	for _, s := range shards {
 		if s.Primary == "" {
 			n++
@@ -177,7 +144,7 @@ func withoutPrimary(shards []Shard) (n int) {
 }
 
 // missingCopies counts the copies that are gone or are being filled.
-func missingCopies(shards []Shard) (n int) {
+func missingCopies(shards []adminapi.Shard) (n int) {
 	for _, s := range shards {
 		n += s.Missing
 	}
@@ -194,12 +161,12 @@ func allKinds(n *clusterd.Node) []string {
 	return slices.Compact(all)
 }
 
-func placementOf(n *clusterd.Node, kind string, ranges bool) Placement {
-	p := Placement{Kind: kind, Slots: map[string]int{}}
+func placementOf(n *clusterd.Node, kind string, ranges bool) adminapi.Placement {
+	p := adminapi.Placement{Kind: kind, Slots: map[string]int{}}
 	for _, r := range sharding.Table(n, kind) {
 		p.Slots[r.Address] += int(r.Last-r.First) + 1
 		if ranges {
-			p.Ranges = append(p.Ranges, Range{r.First, r.Last, r.Address, r.Epoch})
+			p.Ranges = append(p.Ranges, adminapi.Range{r.First, r.Last, r.Address, r.Epoch})
 		}
 	}
 	return p

@@ -9,10 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
-// Table is an element of the response to GET /tables: one replicated table. Beyond the largest
-// 1000, a last element sums up the rest.
-type Table = replicated.TableStats
-
 func (h *Handler) tables(r *http.Request) (any, error) {
 	if err := h.requireToken(r); err != nil { // a name may contain a user's ID
 		return nil, err
@@ -21,25 +17,22 @@ func (h *Handler) tables(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, refuse(http.StatusNotFound, "this program has no replicated data: replicated.Host is not installed")
 	}
-	return append([]Table{}, largest(list)...), nil
+	return append([]replicated.TableStats{}, largest(list)...), nil
 }
 
 // largest folds the tables beyond maxListed into one row. The list is sorted by size.
-func largest(list []Table) []Table {
+func largest(list []replicated.TableStats) []replicated.TableStats {
 	if len(list) <= maxListed {
 		return list
 	}
-	rest := Table{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
+	rest := replicated.TableStats{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
 	for _, t := range list[maxListed:] {
 		rest.Keys, rest.Bytes = rest.Keys+t.Keys, rest.Bytes+t.Bytes
 	}
 	return append(list[:maxListed], rest)
 }
 
-// Ring is a node's part of the ring.
-type Ring = ring.Status
-
-func ringOf(n *clusterd.Node) *Ring {
+func ringOf(n *clusterd.Node) *ring.Status {
 	s, err := ring.StatusOf(n)
 	if err != nil {
 		return nil

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -75,7 +76,7 @@ func (p *privateProgram) plant(r *rig) {
 	if err != nil {
 		r.T.Fatal(err)
 	}
-	r.ask(1, "POST", "/purge?kind=note&id="+planted+"-purged", new(Effect))
+	r.ask(1, "POST", "/purge?kind=note&id="+planted+"-purged", new(adminapi.Effect))
 	time.Sleep(11 * time.Minute) // until the timer is overdue
 	go func() { _ = p.set.Call(ctx, node, planted+"-hanging", planted+"-hang") }()
 	cart := planted + "-cart"

@@ -9,22 +9,16 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/seedjoin/member"
 )
-
-// Explanation is the response to GET /why.
-type Explanation struct {
-	Address string   `json:"address"`
-	Status  string   `json:"status"`  // "" if the node is not a member
-	Reasons []string `json:"reasons"` // reasons and suggested fixes, one sentence each
-}
 
 func (h *Handler) why(r *http.Request) (any, error) {
 	self := h.node.Self().Address
 	address := cmp.Or(r.FormValue("member"), self)
 	o := h.survey(r.Context())
 	w, m := explain(snapshotOf(r.Context(), h.node), address)
-	own := o.report(address)
+	own := o.Report(address)
 	switch {
 	case own.Reason == "" || own.Kinds == nil:
 	case address == self && m.Address == "": // what others know of a non-member is no use here
@@ -33,11 +27,11 @@ func (h *Handler) why(r *http.Request) (any, error) {
 		w.Reasons = append(w.Reasons, "the node reports: "+own.Reason)
 		w.Reasons = append(w.Reasons, remedies(own.Reason)...)
 	}
-	if i := slices.IndexFunc(o.Cluster.Removed, func(r Removal) bool { return r.Address == address }); i >= 0 {
+	if i := slices.IndexFunc(o.Cluster.Removed, func(r adminapi.Removal) bool { return r.Address == address }); i >= 0 {
 		if removal := o.Cluster.Removed[i]; removal.Rejoined {
-			w.Reasons = append(w.Reasons, removal.describe()+", and has rejoined")
+			w.Reasons = append(w.Reasons, describeRemoval(removal)+", and has rejoined")
 		} else {
-			w.Reasons = slices.Insert(w.Reasons, 0, removal.describe())
+			w.Reasons = slices.Insert(w.Reasons, 0, describeRemoval(removal))
 		}
 	}
 	for _, p := range o.Problems {
@@ -79,8 +73,8 @@ func reason(err error) string {
 }
 
 // explain describes the state of an address in a snapshot, and returns the member there, if any.
-func explain(s clusterd.Snapshot, address string) (w Explanation, m clusterd.Member) {
-	w = Explanation{Address: address, Reasons: []string{}}
+func explain(s clusterd.Snapshot, address string) (w adminapi.Explanation, m clusterd.Member) {
+	w = adminapi.Explanation{Address: address, Reasons: []string{}}
 	say := func(format string, args ...any) { w.Reasons = append(w.Reasons, fmt.Sprintf(format, args...)) }
 	for _, o := range s.Members {
 		if o.Address == address {

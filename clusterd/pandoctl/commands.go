@@ -10,7 +10,7 @@ import (
 	"net/url"
 	"os"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/remote/wholefile"
 )
 
@@ -21,7 +21,7 @@ func post(path string, args ...string) func(context.Context, *call) error {
 		if c.dry {
 			values.Set("dry-run", "true")
 		}
-		var e admin.Effect
+		var e adminapi.Effect
 		if _, err := c.fetchJSON(ctx, http.MethodPost, path, values, &e); err != nil {
 			return err
 		}
@@ -33,7 +33,7 @@ func post(path string, args ...string) func(context.Context, *call) error {
 }
 
 // printEffect prints what is done, or would be.
-func (c *call) printEffect(e admin.Effect) error {
+func (c *call) printEffect(e adminapi.Effect) error {
 	if c.output == "json" {
 		return c.jsonEncoder().Encode(e)
 	}
@@ -54,7 +54,7 @@ func (c *call) jsonEncoder() *json.Encoder {
 // rebalance exists because other clusters have such a command. It only explains that none is
 // needed.
 func rebalance(_ context.Context, c *call) error {
-	return c.printEffect(admin.Effect{Text: "entities and replicas are rebalanced automatically; pandoctl shards shows their placement"})
+	return c.printEffect(adminapi.Effect{Text: "entities and replicas are rebalanced automatically; pandoctl shards shows their placement"})
 }
 
 // saveBackup downloads a store. The file gets its name only once it is complete.
@@ -82,7 +82,7 @@ func saveBackup(ctx context.Context, c *call) error {
 	if err := wholefile.Rename(temp, path); err != nil {
 		return err
 	}
-	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
+	return c.printEffect(adminapi.Effect{Text: fmt.Sprintf("%s has %d bytes", path, n)})
 }
 
 var errStandardOutput = usagef("cannot write to standard output: specify a path instead of -")
@@ -117,7 +117,7 @@ func previewBackup(ctx context.Context, c *call) error {
 		return err
 	}
 	defer body.Close()
-	var e admin.Effect
+	var e adminapi.Effect
 	if json.NewDecoder(io.LimitReader(body, maxResponseBytes)).Decode(&e) != nil || e.Text == "" {
 		return c.notAdminError("/backup")
 	}

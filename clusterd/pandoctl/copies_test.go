@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
@@ -52,9 +53,9 @@ func (c *terminal) says(want bool, text, line string) {
 	}
 }
 
-func (c *terminal) shards() []admin.Shard {
+func (c *terminal) shards() []adminapi.Shard {
 	c.T.Helper()
-	var s admin.Shards
+	var s adminapi.Shards
 	if err := json.Unmarshal([]byte(c.must("shards", "-o", "json")), &s); err != nil || len(s.Shards) == 0 {
 		c.T.Fatalf("got %+v, %v", s, err)
 	}
@@ -108,7 +109,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		c.says(false, "replicas", "recover")
 		c.Eventually("all shards have a primary", func() bool {
-			return len(c.Up(1)) == 2 && !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
+			return len(c.Up(1)) == 2 && !slices.ContainsFunc(c.shards(), func(s adminapi.Shard) bool { return s.Primary == "" })
 		})
 	})
 }
@@ -123,7 +124,7 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 		time.Sleep(time.Minute)
 		c.Restart(2)
 		c.Eventually("all shards have a primary", func() bool {
-			return !slices.ContainsFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "" })
+			return !slices.ContainsFunc(c.shards(), func(s adminapi.Shard) bool { return s.Primary == "" })
 		})
 	})
 }
@@ -180,7 +181,7 @@ func TestRecoverAtANodeWithoutData(t *testing.T) {
 // A move that cannot be done is refused at once, or ends with the name of who is in its way.
 func TestMoveThatCannotBeDone(t *testing.T) {
 	runWithStores(t, 3, durableOn, func(c *terminal) {
-		shard := fmt.Sprint(slices.IndexFunc(c.shards(), func(s admin.Shard) bool { return s.Primary == "n1:1" }))
+		shard := fmt.Sprint(slices.IndexFunc(c.shards(), func(s adminapi.Shard) bool { return s.Primary == "n1:1" }))
 		c.Kill(3)
 		c.want(1, "n3:1 is leaving, is gone, or has lost its replica", "move", shard, "n3:1")
 		c.Kill(2)

@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/ring"
@@ -83,8 +84,8 @@ func TestMoveBackupAndRestore(t *testing.T) {
 		for i := range int64(40) {
 			add(fmt.Sprint("a", i), i, i)
 		}
-		first := func() admin.Shard {
-			var s admin.Shards
+		first := func() adminapi.Shard {
+			var s adminapi.Shards
 			if err := json.Unmarshal([]byte(c.must("shards", "-o", "json")), &s); err != nil || len(s.Shards) != 4 {
 				c.T.Fatalf("got %+v, %v", s, err)
 			}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 )
 
@@ -44,5 +44,5 @@ func (c *call) changeStores(verb, pastTense, outcome string, change func() error
 	if err != nil {
 		return err
 	}
-	return c.printEffect(admin.Effect{DryRun: c.dry, Text: verb + " " + strings.Join(stores, ", ") + " " + outcome})
+	return c.printEffect(adminapi.Effect{DryRun: c.dry, Text: verb + " " + strings.Join(stores, ", ") + " " + outcome})
 }

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/operations/drain"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // drainInterval is how often a drain is extended and its progress is read.
@@ -23,17 +23,17 @@ func drainMember(ctx context.Context, c *call) error {
 	case err != nil:
 		return err
 	case stay && p.NoStore:
-		return c.printEffect(admin.Effect{DryRun: c.dry, Text: c.args[0] + " has nothing to copy, and hands off its entities when it stops"})
+		return c.printEffect(adminapi.Effect{DryRun: c.dry, Text: c.args[0] + " has nothing to copy, and hands off its entities when it stops"})
 	case stay && c.dry:
-		return c.printEffect(admin.Effect{DryRun: true, Text: c.args[0] + " copies its replicas to other nodes, and keeps running"})
+		return c.printEffect(adminapi.Effect{DryRun: true, Text: c.args[0] + " copies its replicas to other nodes, and keeps running"})
 	case c.dry:
-		return c.printEffect(admin.Effect{DryRun: true, Text: p.Text})
+		return c.printEffect(adminapi.Effect{DryRun: true, Text: p.Text})
 	}
 	if err := awaitDrain(ctx, c, p); err != nil {
 		return err
 	}
 	if stay {
-		return c.printEffect(admin.Effect{Text: fmt.Sprintf("stop %s within %v, or it takes replicas again", c.args[0], drain.Lifetime)})
+		return c.printEffect(adminapi.Effect{Text: fmt.Sprintf("stop %s within %v, or it takes replicas again", c.args[0], drain.Lifetime)})
 	}
 	return leave(ctx, c)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
@@ -144,7 +145,7 @@ func TestDrainNamesTheDrainThatItWaitsFor(t *testing.T) {
 
 func (f *fleet) awaitPrimaryOn(i int) {
 	f.T.Helper()
-	for end := time.Now().Add(3 * time.Minute); !slices.ContainsFunc(f.shards(), func(s admin.Shard) bool { return s.Primary == f.Address(i) }); time.Sleep(time.Second) {
+	for end := time.Now().Add(3 * time.Minute); !slices.ContainsFunc(f.shards(), func(s adminapi.Shard) bool { return s.Primary == f.Address(i) }); time.Sleep(time.Second) {
 		if time.Now().After(end) {
 			f.T.Fatalf("node %d serves no shard", i)
 		}

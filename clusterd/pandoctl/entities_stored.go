@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 var errUnreadShards = errors.New("some shards could not be read: check pandoctl status, and try again")
@@ -61,7 +61,7 @@ func unparkAll(ctx context.Context, c *call, verb string) error {
 	page, err := fetchParked(ctx, c, c.values("kind"))
 	total, done, tried := page.Total, 0, map[string]bool{}
 	if err == nil && c.dry {
-		return c.printEffect(admin.Effect{DryRun: true, Text: fmt.Sprintf("%s %d parked sends", verb, total)})
+		return c.printEffect(adminapi.Effect{DryRun: true, Text: fmt.Sprintf("%s %d parked sends", verb, total)})
 	}
 	for err == nil && len(tried) < total && len(page.Sends) > 0 {
 		id, ok := page.Sends[0].ID, false
@@ -81,7 +81,7 @@ func unparkAll(ctx context.Context, c *call, verb string) error {
 	case done < len(tried):
 		return fmt.Errorf("%s: done for %d of %d parked sends; pandoctl parked lists the rest", verb, done, total)
 	}
-	return c.printEffect(admin.Effect{Text: fmt.Sprintf("%s: done for %d parked sends", verb, done)})
+	return c.printEffect(adminapi.Effect{Text: fmt.Sprintf("%s: done for %d parked sends", verb, done)})
 }
 
 // unparkOne reports whether the send is no longer parked, and otherwise prints why. It tries twice,
@@ -89,7 +89,7 @@ func unparkAll(ctx context.Context, c *call, verb string) error {
 func unparkOne(ctx context.Context, c *call, verb, id string) (ok bool, err error) {
 	values := url.Values{"id": {id}}
 	for range 2 {
-		_, err = c.fetchJSON(ctx, http.MethodPost, "/"+verb, values, new(admin.Effect))
+		_, err = c.fetchJSON(ctx, http.MethodPost, "/"+verb, values, new(adminapi.Effect))
 		if err == nil || errors.As(err, new(*unavailableError)) {
 			return err == nil, err
 		}

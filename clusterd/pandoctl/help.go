@@ -11,7 +11,7 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // The help and the completions show flags with a single dash, as the manual does.
@@ -106,7 +106,7 @@ func versionCommand() command {
 		name:  "version",
 		about: "print the version of pandoctl",
 		run: func(_ context.Context, c *call) error {
-			return c.printEffect(admin.Effect{Text: "pandoctl version " + version()})
+			return c.printEffect(adminapi.Effect{Text: "pandoctl version " + version()})
 		},
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/remote/memnet"
@@ -149,8 +150,8 @@ func TestUnreadyNodeNamesShardsWithoutPrimary(t *testing.T) {
 func TestStatusAsJSONHasTheProblems(t *testing.T) {
 	runFleet(t, 3, talliesOn, func(f *fleet) {
 		status := func() (s struct {
-			admin.Cluster
-			Problems []admin.Problem `json:"problems"`
+			adminapi.Cluster
+			Problems []adminapi.Problem `json:"problems"`
 		}) {
 			var out strings.Builder
 			f.do(f.T.Context(), &out, "status", "-o", "json")

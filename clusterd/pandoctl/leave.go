@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // pollInterval is how often a node that has left is asked whether it has ended.
@@ -39,7 +39,7 @@ func leave(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
-	before := *cmp.Or(first.Cluster, &admin.Cluster{})
+	before := *cmp.Or(first.Cluster, &adminapi.Cluster{})
 	if err := command(ctx, c); err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func leave(ctx context.Context, c *call) error {
 }
 
 // awaitRemoval follows the events until the member at an address is removed. stop ends the events.
-func awaitRemoval(events eventReader, before admin.Cluster, address string, stop context.CancelCauseFunc) error {
+func awaitRemoval(events eventReader, before adminapi.Cluster, address string, stop context.CancelCauseFunc) error {
 	self, id := before.Node == address, memberAt(before, address).UID
 	drained := self && (id == "" || len(before.Members) == 1) // there is nobody to hand over to
 	missed := time.AfterFunc(removalTimeout, func() { stop(errNotRemoved) })
@@ -97,9 +97,9 @@ func awaitRemoval(events eventReader, before admin.Cluster, address string, stop
 }
 
 // awaitEnd waits until the contacted node has ended. A new UID means that it has restarted.
-func (c *client) awaitEnd(ctx context.Context, before admin.Cluster) {
+func (c *client) awaitEnd(ctx context.Context, before adminapi.Cluster) {
 	for {
-		var now admin.Cluster
+		var now adminapi.Cluster
 		if _, err := c.fetchJSON(ctx, http.MethodGet, "/cluster", nil, &now); err != nil || memberAt(now, now.Node).UID != memberAt(before, before.Node).UID {
 			return
 		}
@@ -108,11 +108,11 @@ func (c *client) awaitEnd(ctx context.Context, before admin.Cluster) {
 }
 
 // memberAt returns the member at an address, the zero one if there is none.
-func memberAt(c admin.Cluster, address string) admin.Member {
+func memberAt(c adminapi.Cluster, address string) adminapi.Member {
 	for _, m := range c.Members {
 		if m.Address == address {
 			return m
 		}
 	}
-	return admin.Member{}
+	return adminapi.Member{}
 }

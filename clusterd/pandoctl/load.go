@@ -11,12 +11,12 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // This file prints the load of the nodes.
 
-func printEntities(w io.Writer, v []admin.Report) {
+func printEntities(w io.Writer, v []adminapi.Report) {
 	row(w, "KIND", "NODE", "ENTITIES", "")
 	for _, n := range v {
 		stored := "stored"
@@ -39,7 +39,7 @@ func slots(ctx context.Context, c *call) error {
 	return query("/shards", printSlotCounts)(ctx, c)
 }
 
-func printSlotCounts(w io.Writer, v admin.Shards) {
+func printSlotCounts(w io.Writer, v adminapi.Shards) {
 	row(w, "NODE", "SLOTS", "KIND")
 	for _, k := range v.Kinds {
 		for _, address := range slices.Sorted(maps.Keys(k.Slots)) {
@@ -55,7 +55,7 @@ func printSlotCounts(w io.Writer, v admin.Shards) {
 	}
 }
 
-func printPeers(w io.Writer, v []admin.Peer) {
+func printPeers(w io.Writer, v []adminapi.Peer) {
 	row(w, "PEER", "SENT", "RECEIVED", "QUEUED BYTES", "LOST", "LATENCY", "CONNECTS")
 	for _, p := range v {
 		row(w, p.Address, p.Sent, p.Received, p.Queued, totalDeadLetters(p.Dropped), seconds(p.AckLatency), p.Connects)
@@ -63,7 +63,7 @@ func printPeers(w io.Writer, v []admin.Peer) {
 }
 
 // totalEntities counts the entities of a node, of all kinds.
-func totalEntities(n admin.Report) (sum int) {
+func totalEntities(n adminapi.Report) (sum int) {
 	for _, k := range n.Kinds {
 		sum += k.Entities
 	}
@@ -87,9 +87,9 @@ const topInterval = 2 * time.Second
 
 // top prints rates, which it computes from consecutive polls.
 func top(ctx context.Context, c *call) error {
-	var before map[string]admin.Report
+	var before map[string]adminapi.Report
 	for polled := time.Now(); ; {
-		var v admin.Overview
+		var v adminapi.Overview
 		text, err := c.fetchJSON(ctx, http.MethodGet, "/overview", nil, &v)
 		if err != nil {
 			return err
@@ -103,7 +103,7 @@ func top(ctx context.Context, c *call) error {
 		if err != nil {
 			return err
 		}
-		before, polled = map[string]admin.Report{}, now
+		before, polled = map[string]adminapi.Report{}, now
 		for _, n := range v.Nodes {
 			before[n.Address] = n
 		}
@@ -116,7 +116,7 @@ func top(ctx context.Context, c *call) error {
 }
 
 // printLoad prints the result of one poll, and the problems.
-func printLoad(out io.Writer, v admin.Overview, before map[string]admin.Report, passed float64) error {
+func printLoad(out io.Writer, v adminapi.Overview, before map[string]adminapi.Report, passed float64) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	row(w, "NODE", "OUT/S", "IN/S", "ENTITIES", "WAITING", "QUEUED BYTES", "LATENCY")
 	for _, n := range v.Nodes {

@@ -17,6 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/remote/memnet"
 )
 
@@ -176,7 +177,7 @@ func TestCommands(t *testing.T) {
 			t.Errorf("the log level is %s", c.level.Level())
 		}
 		var out strings.Builder
-		var all admin.Cluster
+		var all adminapi.Cluster
 		if code, errs := c.do(c.T.Context(), &out, "status", "-o", "json"); code != 0 || json.Unmarshal([]byte(out.String()), &all) != nil || all.Leader != "n1:1" {
 			t.Errorf("as JSON: got %d, %s and %s", code, out.String(), errs)
 		}
@@ -245,7 +246,7 @@ func TestTop(t *testing.T) {
 
 // Zeros would pass for the figures of an idle node.
 func TestNoFiguresOfANodeThatDoesNotAnswer(t *testing.T) {
-	silent := admin.Overview{Nodes: []admin.Report{{Address: "n2:1", Reason: "it is not responding"}}}
+	silent := adminapi.Overview{Nodes: []adminapi.Report{{Address: "n2:1", Reason: "it is not responding"}}}
 	var out strings.Builder
 	printNodes(&out, overview{Overview: silent})
 	if err := printLoad(&out, silent, nil, 1); err != nil || strings.Contains(out.String(), "0") {

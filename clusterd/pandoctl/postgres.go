@@ -12,9 +12,9 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 func postgresCommands() []command {
@@ -86,13 +86,13 @@ func (c *call) printCopy(cfg pgimport.Config, r pgimport.Report) error {
 	if r.AlreadyCopied {
 		state = "was already complete"
 	}
-	e := admin.Effect{DryRun: c.dry, Text: fmt.Sprintf("schema %s %s: start the cluster %s with the PostgreSQL backend", cfg.Schema, state, cfg.Cluster)}
+	e := adminapi.Effect{DryRun: c.dry, Text: fmt.Sprintf("schema %s %s: start the cluster %s with the PostgreSQL backend", cfg.Schema, state, cfg.Cluster)}
 	if c.dry {
 		e.Text = "copy this data into schema " + cfg.Schema
 	}
 	if c.output == "json" {
 		return c.jsonEncoder().Encode(struct {
-			admin.Effect
+			adminapi.Effect
 			pgimport.Report
 		}{e, r})
 	}

@@ -10,8 +10,8 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // This file shows what the nodes' processes use: their recent load, and profiles.
@@ -40,7 +40,7 @@ func saveProfile(ctx context.Context, c *call) error {
 	if err := checkNewPath(path); err != nil {
 		return err
 	}
-	effect := admin.Effect{DryRun: c.dry, Text: fmt.Sprintf("the %s profile is saved as %s; read it with go tool pprof", name, path)}
+	effect := adminapi.Effect{DryRun: c.dry, Text: fmt.Sprintf("the %s profile is saved as %s; read it with go tool pprof", name, path)}
 	if c.dry {
 		return c.printEffect(effect)
 	}

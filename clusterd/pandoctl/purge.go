@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 func purgeEntities(ctx context.Context, c *call) error {
@@ -41,7 +41,7 @@ func purgeEntities(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
-	return c.printEffect(admin.Effect{DryRun: c.dry, Text: s.describe(count) + " are purged"})
+	return c.printEffect(adminapi.Effect{DryRun: c.dry, Text: s.describe(count) + " are purged"})
 }
 
 func (s selection) describe(count int) string {
@@ -89,7 +89,7 @@ func (c *call) purgeAll(ctx context.Context, s selection, expected int) (int, er
 
 func (c *call) postPurge(ctx context.Context, kind string, ids []string, dry bool) error {
 	list, _ := json.Marshal(ids) // it cannot fail for strings
-	var e admin.Effect
+	var e adminapi.Effect
 	_, err := c.fetchJSON(ctx, http.MethodPost, "/purge", url.Values{"kind": {kind}, "ids": {string(list)}, "dry-run": {strconv.FormatBool(dry)}}, &e)
 	if err == nil && e.Text == "" {
 		return c.notAdminError("/purge")

@@ -14,7 +14,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // query returns a command that GETs path. It prints the raw JSON, or the text that show writes.
@@ -82,14 +82,14 @@ func sanitize(s string) string {
 	}, s)
 }
 
-func printWhy(w io.Writer, v admin.Explanation) {
+func printWhy(w io.Writer, v adminapi.Explanation) {
 	row(w, fmt.Sprintf("%s is %s", v.Address, cmp.Or(v.Status, "not a member")))
 	for _, reason := range v.Reasons {
 		row(w, "  "+reason)
 	}
 }
 
-func printNode(w io.Writer, v admin.Report, problems []admin.Problem) {
+func printNode(w io.Writer, v adminapi.Report, problems []adminapi.Problem) {
 	row(w, "address", v.Address)
 	row(w, "health", healthOf(v, problems))
 	for _, k := range v.Kinds {
@@ -135,7 +135,7 @@ func shards(ctx context.Context, c *call) error {
 	return query("/shards", printPlacements, "kind")(ctx, c)
 }
 
-func printPlacements(w io.Writer, v admin.Shards) {
+func printPlacements(w io.Writer, v adminapi.Shards) {
 	switch {
 	case len(v.Kinds) > 0:
 		row(w, "KIND", "NODE", "SLOTS")

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/backup"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/storage/dirname"
 )
 
@@ -52,7 +52,7 @@ func restoreInto(ctx context.Context, c *call, dirs []string) error {
 	if err != nil {
 		return err
 	}
-	return c.printEffect(admin.Effect{DryRun: c.dry, Text: describeRestore(set, dirs, c.dry)})
+	return c.printEffect(adminapi.Effect{DryRun: c.dry, Text: describeRestore(set, dirs, c.dry)})
 }
 
 func describeRestore(set *backup.Set, dirs []string, dry bool) string {

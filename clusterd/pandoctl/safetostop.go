@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v3"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 func safeToStopCommands() []command {
@@ -52,7 +52,7 @@ func safeToStop(ctx context.Context, c *call) error {
 }
 
 // confirmedStop decodes only a positive response, since other servers may answer any request with 200.
-type confirmedStop struct{ admin.StopCheck }
+type confirmedStop struct{ adminapi.StopCheck }
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (s *confirmedStop) UnmarshalJSON(text []byte) error {

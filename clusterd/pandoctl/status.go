@@ -13,8 +13,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // This file prints the members and their health, which derives from the admin service's list of problems.
@@ -46,13 +46,13 @@ func withProblems(path string, show func(io.Writer, overview)) func(context.Cont
 
 // printJSONWithProblems prints the JSON at path. It adds the key "problems" to an object as text, so that the
 // other keys keep their order, even those that this release does not know.
-func printJSONWithProblems(ctx context.Context, c *call, path string, problems []admin.Problem) error {
+func printJSONWithProblems(ctx context.Context, c *call, path string, problems []adminapi.Problem) error {
 	text, err := c.fetchJSON(ctx, http.MethodGet, path, nil, new(json.RawMessage))
 	if err != nil {
 		return err
 	}
 	if fields, isObject := bytes.CutSuffix(bytes.TrimSpace(text), []byte("}")); isObject {
-		list, _ := json.MarshalIndent(append([]admin.Problem{}, problems...), "  ", "  ") // it cannot fail for this type
+		list, _ := json.MarshalIndent(append([]adminapi.Problem{}, problems...), "  ", "  ") // it cannot fail for this type
 		text = fmt.Appendf(nil, "%s,\n  \"problems\": %s\n}\n", bytes.TrimSpace(fields), list)
 	}
 	_, err = c.out.Write(text)
@@ -61,7 +61,7 @@ func printJSONWithProblems(ctx context.Context, c *call, path string, problems [
 
 // overview is the response to GET /overview.
 type overview struct {
-	admin.Overview
+	adminapi.Overview
 	inspect.AbsentSeeds
 }
 
@@ -76,7 +76,7 @@ func (c *client) overview(ctx context.Context) (o overview, err error) {
 }
 
 // formatProblem returns one line, whatever the problem quotes.
-func formatProblem(p admin.Problem) string {
+func formatProblem(p adminapi.Problem) string {
 	return sanitize(strings.TrimPrefix(p.Member+": "+p.Text, ": ") + " -> " + p.Remedy)
 }
 
@@ -91,7 +91,7 @@ func printStatus(w io.Writer, o overview) {
 		name = fmt.Sprintf("%s (%s)", v.Name, v.ID)
 	}
 	summary := fmt.Sprintf("cluster %s as %s sees it: members %d, view %d", name, v.Node, len(v.Members), v.View)
-	keepsData := slices.ContainsFunc(v.Members, func(m admin.Member) bool { return inspect.KeepsData(m.Meta) })
+	keepsData := slices.ContainsFunc(v.Members, func(m adminapi.Member) bool { return inspect.KeepsData(m.Meta) })
 	if keepsData { // actors need no finalized version
 		summary += fmt.Sprintf(", finalized protocol %d", v.FinalizedProtocol)
 	}
@@ -111,7 +111,7 @@ func printStatus(w io.Writer, o overview) {
 }
 
 // printActors prints the messages and in-memory entities of the nodes that have replied.
-func printActors(w io.Writer, nodes []admin.Report) {
+func printActors(w io.Writer, nodes []adminapi.Report) {
 	row(w)
 	row(w, "NODE", "WAITING", "DEAD LETTERS", "IN-MEMORY ENTITIES")
 	for _, n := range nodes {
@@ -128,7 +128,7 @@ func printActors(w io.Writer, nodes []admin.Report) {
 	}
 }
 
-func memberNotes(m admin.Member, problems []admin.Problem) string {
+func memberNotes(m adminapi.Member, problems []adminapi.Problem) string {
 	var notes []string
 	if m.Leader {
 		notes = append(notes, "leader")
@@ -138,16 +138,16 @@ func memberNotes(m admin.Member, problems []admin.Problem) string {
 	}
 	if !m.Reachable {
 		notes = append(notes, "UNREACHABLE")
-	} else if slices.ContainsFunc(problems, func(p admin.Problem) bool { return p.Urgent && p.Member == m.Address }) {
-		notes = append(notes, "UNHEALTHY: "+healthOf(admin.Report{Address: m.Address}, problems))
+	} else if slices.ContainsFunc(problems, func(p adminapi.Problem) bool { return p.Urgent && p.Member == m.Address }) {
+		notes = append(notes, "UNHEALTHY: "+healthOf(adminapi.Report{Address: m.Address}, problems))
 	}
 	return strings.Join(notes, ", ")
 }
 
 // printRemovals omits orderly restarts.
-func printRemovals(w io.Writer, all []admin.Removal) {
+func printRemovals(w io.Writer, all []adminapi.Removal) {
 	const maxRows = 10
-	all = slices.DeleteFunc(slices.Clone(all), func(r admin.Removal) bool { return r.Rejoined && r.Cause == "left" })
+	all = slices.DeleteFunc(slices.Clone(all), func(r adminapi.Removal) bool { return r.Rejoined && r.Cause == "left" })
 	if len(all) == 0 {
 		return
 	}
@@ -195,12 +195,12 @@ func showNode(ctx context.Context, c *call) error {
 	if err != nil {
 		return err
 	}
-	return query("/node", func(w io.Writer, n admin.Report) { printNode(w, n, o.Problems) }, "at")(ctx, c)
+	return query("/node", func(w io.Writer, n adminapi.Report) { printNode(w, n, o.Problems) }, "at")(ctx, c)
 }
 
 // healthOf returns a node's most urgent problem, or "healthy".
-func healthOf(n admin.Report, problems []admin.Problem) string {
-	switch own := slices.DeleteFunc(slices.Clone(problems), func(p admin.Problem) bool { return p.Member != n.Address }); len(own) {
+func healthOf(n adminapi.Report, problems []adminapi.Problem) string {
+	switch own := slices.DeleteFunc(slices.Clone(problems), func(p adminapi.Problem) bool { return p.Member != n.Address }); len(own) {
 	case 0:
 		return cmp.Or(n.Reason, "healthy")
 	case 1:

@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 func TestEmptyCellsKeepColumnsAligned(t *testing.T) {
 	var out strings.Builder
-	shards := admin.Shards{Shards: []admin.Shard{{Primary: "a:1"}, {Shard: 1, Primary: "a:1", MovingTo: "b:1"}}}
+	shards := adminapi.Shards{Shards: []adminapi.Shard{{Primary: "a:1"}, {Shard: 1, Primary: "a:1", MovingTo: "b:1"}}}
 	const want = `SHARD  PRIMARY  OTHER REPLICAS  MISSING  MOVES TO
 0      a:1      -               0
 1      a:1      -               0        b:1
@@ -28,10 +28,10 @@ func TestStatusPrintsEachProblemOnOneLine(t *testing.T) {
 			c.T.Fatal(err)
 		}
 		server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			o := admin.Overview{
-				Cluster:  admin.Cluster{ID: "1", Node: "mock:1", Members: []admin.Member{{Address: "mock:1"}}},
-				Nodes:    []admin.Report{{Address: "mock:1", Healthy: true}},
-				Problems: []admin.Problem{{Text: "two\nlines", Remedy: "repair it", Urgent: true}},
+			o := adminapi.Overview{
+				Cluster:  adminapi.Cluster{ID: "1", Node: "mock:1", Members: []adminapi.Member{{Address: "mock:1"}}},
+				Nodes:    []adminapi.Report{{Address: "mock:1", Healthy: true}},
+				Problems: []adminapi.Problem{{Text: "two\nlines", Remedy: "repair it", Urgent: true}},
 			}
 			_ = json.NewEncoder(w).Encode(o)
 		})}

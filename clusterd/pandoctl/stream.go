@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 )
 
 // stream is a response body with an idle timeout and no deadline. A paused node keeps its
@@ -73,7 +73,7 @@ func newEventReader(r io.Reader) eventReader {
 }
 
 // next returns an event, and its JSON.
-func (s eventReader) next() (e admin.Event, data string, err error) {
+func (s eventReader) next() (e adminapi.Event, data string, err error) {
 	for s.lines.Scan() {
 		data, ok := strings.CutPrefix(s.lines.Text(), "data: ")
 		if !ok {

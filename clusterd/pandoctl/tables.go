@@ -5,12 +5,13 @@ import (
 	"io"
 	"strings"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
+	"github.com/pando-go/pando/clusterd/replicated"
 )
 
 // This file prints topics, replicated data and the ring.
 
-func printTopics(w io.Writer, v admin.Topics) {
+func printTopics(w io.Writer, v adminapi.Topics) {
 	row(w, "SUBSCRIBERS", "GROUPS", "TOPIC")
 	for _, t := range v.Largest {
 		row(w, t.Subscribers, t.Groups, t.Topic)
@@ -20,14 +21,14 @@ func printTopics(w io.Writer, v admin.Topics) {
 	}
 }
 
-func printTables(w io.Writer, v []admin.Table) {
+func printTables(w io.Writer, v []replicated.TableStats) {
 	row(w, "KEYS", "BYTES", "TYPE", "NAME")
 	for _, t := range v {
 		row(w, t.Keys, t.Bytes, t.Type, t.Name)
 	}
 }
 
-func printRing(w io.Writer, v []admin.Report) {
+func printRing(w io.Writer, v []adminapi.Report) {
 	row(w, "NODE", "RANGES", "FILLING", "LEAVING", "KEYS", "")
 	lost := 0
 	for _, n := range v {

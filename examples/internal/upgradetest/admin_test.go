@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
@@ -35,7 +34,9 @@ func (c *cluster) finalize(released build) {
 func (c *cluster) awaitProtocol(want uint32) {
 	c.t.Helper()
 	proctest.Eventually(c.t, settleTime, func() error {
-		var status admin.Cluster
+		var status struct {
+			FinalizedProtocol uint32 `json:"finalized_protocol"`
+		}
 		body, err := c.ask(1, "/cluster")
 		if err = cmp.Or(err, json.Unmarshal(body, &status)); err != nil || status.FinalizedProtocol != want {
 			return fmt.Errorf("got the finalized version %d, %v; want %d", status.FinalizedProtocol, err, want)

@@ -9,19 +9,19 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 )
 
 // This file checks what an operator sees.
 
 // problems returns what pandoctl status lists.
-func (r *routine) problems() []admin.Problem {
-	var overview admin.Overview
+func (r *routine) problems() []adminapi.Problem {
+	var overview adminapi.Overview
 	r.must(json.Unmarshal(r.get(r.running[0], "/overview"), &overview))
 	return overview.Problems
 }
@@ -56,8 +56,8 @@ func (r *routine) checkNothingOverdue() {
 	}
 }
 
-func hasProblem(problems []admin.Problem, c *health.Condition) bool {
-	return slices.ContainsFunc(problems, func(p admin.Problem) bool { return p.Code == c.Code })
+func hasProblem(problems []adminapi.Problem, c *health.Condition) bool {
+	return slices.ContainsFunc(problems, func(p adminapi.Problem) bool { return p.Code == c.Code })
 }
 
 // delaysAreNamed returns an error unless an operator can find all the work that an outage delays.

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/admin"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
@@ -133,7 +133,7 @@ func (p *process) awaitProblem(cause string, load func()) {
 	eventually(p.t, "the status names the cause", func() error {
 		load()
 		status, err := fetch(p.client, "http://"+p.admin+"/overview")
-		var overview admin.Overview
+		var overview adminapi.Overview
 		err = errors.Join(err, json.Unmarshal([]byte(status), &overview))
 		for _, problem := range overview.Problems {
 			if problem.Member == p.address && strings.Contains(problem.Text, "refuses") && strings.Contains(problem.Text, cause) {
