@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 )
@@ -19,12 +18,19 @@ import (
 // It is the only notice that their callers get; see actor.ServiceHandle.NodeHandedOff.
 func (n *Node) failDeferredAsks() { n.sys.ServiceHandle().FailDeferredAsks() }
 
+// SetClientWait registers a function that returns once the clients of the node's gateway have their replies, or its
+// context ends. It is no leave hook, because it must follow the step that fails the asks which entities have left
+// behind. Call it during Install.
+func (h ServiceHandle) SetClientWait(wait func(context.Context)) { h.node.clientWait = wait }
+
 // awaitClients waits for the replies that this node relays to its clients. The time counts from the end of the
 // hand-off, so it does not add to that of the hooks.
 func (n *Node) awaitClients(ctx context.Context, handedOver time.Time) {
 	ctx, cancel := context.WithDeadline(ctx, handedOver.Add(n.budget.Allow(handedOver, n.cfg.LeaveTimeout/100*45, leavetime.Rest)))
 	defer cancel()
-	clientwait.Wait(ctx, n.sys)
+	if n.clientWait != nil {
+		n.clientWait(ctx)
+	}
 }
 
 // awaitActors lets the actors of this node finish their queued work, in a share of the remaining time.

@@ -14,7 +14,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/wire"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
-	"github.com/pando-go/pando/clusterd/internal/shardpool"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -51,7 +50,7 @@ func (n *Node) loop() {
 		n.logDroppedPackets(now)
 		n.reportHandshakes()
 		n.tick(now)
-		n.seeds.Update(n.core.Seeds())
+		n.seeds.update(n.core.Seeds())
 		if n.processReady(now) && !n.rejoin() || n.exitLoop {
 			return
 		}
@@ -573,7 +572,9 @@ func (n *Node) release(ctx context.Context) {
 		n.log.Warn("actors did not stop in time", "error", err,
 			"remedy", "give the blocking calls of handlers a timeout, or run them with actor.Go")
 	}
-	shardpool.Stop(ctx, n.sys)
+	if n.shardPool != nil {
+		_ = n.shardPool.Shutdown(ctx) // closing the system has reported an actor that still blocks a worker
+	}
 	n.stopDiscovery(ctx)
 	n.leaseWorker.stop(ctx) // last, since its store may use up the timeout
 	n.hub.close()

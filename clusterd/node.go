@@ -24,8 +24,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
-	"github.com/pando-go/pando/clusterd/internal/seedlist"
-	"github.com/pando-go/pando/clusterd/internal/shardpool"
+	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -82,7 +81,8 @@ type Node struct {
 	hub          *eventHub
 	clock        *clock
 	fence        *fence
-	seeds        *seedlist.Seeds
+	seeds        knownSeeds
+	shardPool    *mailbox.Pool // see ServiceHandle.ShardOptions; nil if a test supplies the dispatcher
 
 	installed
 	loopState
@@ -107,7 +107,8 @@ type installed struct {
 	serviceSettings []seedjoin.Setting // compared with those of joining nodes
 	serviceMeta     map[string]string  // the pairs of Meta that services published
 	attached        []*attachment
-	gatekeeper      core.Gatekeeper // nil if no service is one
+	gatekeeper      core.Gatekeeper       // nil if no service is one
+	clientWait      func(context.Context) // nil if the node has no gateway
 	discovery       discoveryWatcher
 	leaseWorker     *leaseWorker // nil = no lease outside the cluster
 }
@@ -218,17 +219,6 @@ func (c *Config) listen(ctx context.Context) (net.Listener, error) {
 	return ln, nil
 }
 
-// lookup returns the function that resolves host names in the node's network, if it has any.
-func (c *Config) lookup() func(ctx context.Context, host string) error {
-	if c.Harness.Dial != nil {
-		return c.Harness.Lookup
-	}
-	return func(ctx context.Context, host string) error {
-		_, err := net.DefaultResolver.LookupIPAddr(ctx, host)
-		return err
-	}
-}
-
 // boundAddress is Listen with the port that was really bound.
 func (c *Config) boundAddress(ln net.Listener) (string, error) {
 	host, port, err := net.SplitHostPort(c.Listen)
@@ -252,7 +242,6 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		log:          proclimit.Logger(cfg.Logger).With("node", address),
 		inbox:        newInbox(),
 		clock:        newClock(),
-		seeds:        &seedlist.Seeds{Expect: cfg.Expect, FoundAlone: cfg.FoundAlone},
 		installed:    installed{serviceMeta: map[string]string{}},
 		loopState:    loopState{rng: newRand()},
 		readiness:    readiness{up: make(chan struct{}), ready: make(chan struct{})},
@@ -273,11 +262,9 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 	}
 	n.sys.Proto().Extensions.Register(extension{n})
 	if cfg.Harness.Dispatcher == nil {
-		shardpool.Install(n.sys)
+		n.shardPool = mailbox.NewPool(0, 0) // its workers start when they are needed
 	}
 	n.budget = leavetime.Install(n.sys, cfg.LeaveTimeout, cfg.Timing.Heartbeat)
-	cfg.Harness.Install(n.sys.Proto())
-	seedlist.Set(n.sys, seedlist.List{Addresses: cfg.Seeds, Seeds: n.seeds, Lookup: cfg.lookup()})
 	n.registerDiscoveryHealth()
 	n.registerDataHealth()
 	if err := n.assemble(ln); err != nil {

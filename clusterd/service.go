@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/remote"
 	"github.com/pando-go/pando/seedjoin"
@@ -72,7 +73,7 @@ type Starting interface {
 type ServiceHandle struct{ node *Node }
 
 // ServiceHandle returns the node's API for service authors. If n is nil, as it is for an actor that
-// is tested without a node, only Attachment and Loading may be called on the result.
+// is tested without a node, only Attachment, Loading and ShardOptions may be called on the result.
 func (n *Node) ServiceHandle() ServiceHandle { return ServiceHandle{n} }
 
 // attachment is an Attached service and its place in the loop.
@@ -234,4 +235,18 @@ func (h ServiceHandle) RequireMessageSize(bytes int) error {
 		return fmt.Errorf("the transport's MaxMessage is %d, want at least %d", limit, bytes)
 	}
 	return nil
+}
+
+// Simulated reports whether the node runs in a test's simulated network, where services need no store.
+func (h ServiceHandle) Simulated() bool { return h.node.cfg.Harness.Listen != nil }
+
+// ShardOptions returns the options with which to spawn the actor of a shard of typed or durable entities.
+//
+// Shards have their own workers, since a pool replaces only a limited number of blocked ones. If they shared the pool
+// of the program's actors, that many actors that wait for a shard would keep it from answering.
+func (h ServiceHandle) ShardOptions() []actor.SpawnOption {
+	if h.node == nil || h.node.shardPool == nil {
+		return nil
+	}
+	return []actor.SpawnOption{actor.WithDispatcher(h.node.shardPool)}
 }

@@ -13,7 +13,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
-	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -39,7 +38,7 @@ type nameCheck struct {
 
 // watch repeats the check until the node has stopped.
 func (c *nameCheck) watch() {
-	if seedlist.Of(c.node.System()).Lookup == nil {
+	if c.node.ServiceHandle().HostLookup() == nil {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -62,15 +61,15 @@ func (c *nameCheck) watch() {
 
 // run checks the names now, and records the result unless ctx ends first.
 func (c *nameCheck) run(ctx context.Context) {
-	list := seedlist.Of(c.node.System())
-	if list.Lookup == nil {
+	lookup := c.node.ServiceHandle().HostLookup()
+	if lookup == nil {
 		return
 	}
-	addresses, oneSuffices := c.namesToCheck(list.Addresses)
+	addresses, oneSuffices := c.namesToCheck(c.node.ServiceHandle().Seeds())
 	errs := make([]error, len(addresses))
 	var lookups sync.WaitGroup
 	for i, address := range addresses {
-		lookups.Go(func() { errs[i] = resolve(ctx, list, address) })
+		lookups.Go(func() { errs[i] = resolve(ctx, lookup, address) })
 	}
 	lookups.Wait()
 	failed := map[string]string{}
@@ -131,17 +130,17 @@ func hasIP(address string) bool {
 }
 
 // resolve tries twice, so that one failed query is not reported.
-func resolve(ctx context.Context, list seedlist.List, address string) error {
+func resolve(ctx context.Context, lookup func(context.Context, string) error, address string) error {
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	host, _, _ := net.SplitHostPort(address)
-	err := list.Lookup(ctx, host)
+	err := lookup(ctx, host)
 	if err == nil {
 		return nil
 	}
 	select {
 	case <-time.After(lookupPause):
-		return list.Lookup(ctx, host)
+		return lookup(ctx, host)
 	case <-ctx.Done():
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
-	"github.com/pando-go/pando/clusterd/internal/seedlist"
 )
 
 func (h *Handler) overview(r *http.Request) (any, error) {
@@ -17,7 +16,7 @@ func (h *Handler) overview(r *http.Request) (any, error) {
 	return struct {
 		adminapi.Overview
 		inspect.AbsentSeeds
-	}{o, absentSeeds(seedlist.Of(h.node.System()).Addresses, o.Cluster)}, nil
+	}{o, absentSeeds(h.node.ServiceHandle().Seeds(), o.Cluster)}, nil
 }
 
 // survey asks all members for their reports, and finds the problems of the cluster.

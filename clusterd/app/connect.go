@@ -11,7 +11,6 @@ import (
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/formation"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
-	"github.com/pando-go/pando/clusterd/internal/contacts"
 )
 
 const connectTimeout = 30 * time.Second
@@ -54,11 +53,12 @@ func (c Config) connect(ctx context.Context, env environment) (*client.Client, e
 	if err != nil {
 		return nil, err
 	}
-	lookup := func(ctx context.Context) ([]string, error) {
+	cfg := c.clientConfig(found)
+	cfg.Lookup = func(ctx context.Context) ([]string, error) {
 		found, err := c.locate(ctx)
 		return found.addresses, err
 	}
-	return client.Connect(contacts.NewContext(ctx, lookup), c.clientConfig(found))
+	return client.Connect(ctx, cfg)
 }
 
 // location says where a cluster's nodes are.

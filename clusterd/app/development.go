@@ -13,7 +13,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
-	"github.com/pando-go/pando/clusterd/internal/development"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/remote/wholefile"
@@ -54,7 +53,7 @@ func (c *Config) startDevelopment(ctx context.Context) (*clusterd.Node, error) {
 	access, _ := readAccessFile(c.Dir) // a missing or damaged file is replaced
 	access.Secret, access.Token = cmp.Or(access.Secret, rand.Text()), cmp.Or(access.Token, rand.Text())
 	c.Cluster.JoinSecrets, c.Admin.Token = []string{access.Secret}, cmp.Or(c.Admin.Token, access.Token)
-	development.Configure(&c.Cluster)
+	c.Cluster = c.Cluster.ForDevelopment()
 	c.Embedded.Expect = 1
 	node, err := c.startEmbedded(ctx)
 	if err != nil {

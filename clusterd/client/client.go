@@ -18,7 +18,6 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/pando-go/pando/actor"
-	"github.com/pando-go/pando/clusterd/internal/contacts"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 	"github.com/pando-go/pando/clusterd/internal/node/derivedtls"
 	"github.com/pando-go/pando/clusterd/internal/node/logfilter"
@@ -42,6 +41,10 @@ type Config struct {
 	// Nodes are the addresses of some members. One running member is enough, since the client learns
 	// the others from it. Required.
 	Nodes []string
+	// Lookup returns the current addresses of some members. If it is set, the client calls it whenever a node does
+	// not respond, so it finds a cluster whose addresses have all changed. It may block until its context is done.
+	// [Connect] then also fails without waiting if the nodes refuse the client's name or credentials.
+	Lookup func(ctx context.Context) ([]string, error)
 	// ID identifies this client to the members. A client that restarts with the same ID replaces
 	// its predecessor, and messages in transit to the predecessor are dropped. By default a unique
 	// ID is generated.
@@ -113,9 +116,8 @@ func Connect(ctx context.Context, cfg Config) (*Client, error) {
 	if err != nil {
 		return nil, fmt.Errorf("client: %w", err)
 	}
-	lookup := contacts.FromContext(ctx)
-	c.seeds = newSeedList(cfg.Nodes, lookup, c.log)
-	if err := c.findGateway(ctx, lookup != nil); err != nil {
+	c.seeds = newSeedList(cfg.Nodes, cfg.Lookup, c.log)
+	if err := c.findGateway(ctx, cfg.Lookup != nil); err != nil {
 		expired, cancel := context.WithCancel(ctx)
 		cancel()
 		_ = c.remote.Load().Close(expired) // the queued pings are not worth waiting for

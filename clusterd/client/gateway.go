@@ -13,7 +13,6 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/clientwait"
 	"github.com/pando-go/pando/clusterd/internal/gossipstore/topics"
 	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
 	"github.com/pando-go/pando/clusterd/pubsub"
@@ -98,7 +97,7 @@ func (service) Install(n *clusterd.Node) error {
 	}
 	g := &gateway{node: n, clients: map[string]*session{}}
 	n.OnLeave(clusterd.BeforeLeave, "move clients to other gateways", g.leave)
-	clientwait.Set(n.System(), func(ctx context.Context) { inbox.Poll(ctx, g.awaitsNoClient) })
+	n.ServiceHandle().SetClientWait(func(ctx context.Context) { inbox.Poll(ctx, g.awaitsNoClient) })
 	n.System().ServiceHandle().HandlePrefix(prefix, inbox.Func(g.receive))
 	return nil
 }

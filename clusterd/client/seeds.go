@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/pando-go/pando/clusterd/internal/contacts"
 )
 
 const lookupTimeout = 30 * time.Second
@@ -22,7 +20,7 @@ type seedList struct {
 }
 
 // newSeedList returns a list that the caller must close. If lookup is nil, the list never changes.
-func newSeedList(addresses []string, lookup contacts.Lookup, log *slog.Logger) *seedList {
+func newSeedList(addresses []string, lookup func(context.Context) ([]string, error), log *slog.Logger) *seedList {
 	ctx, cancel := context.WithCancel(context.Background())
 	s := &seedList{stale: make(chan struct{}), cancel: cancel}
 	s.addresses.Store(new(slices.Clone(addresses)))
@@ -47,7 +45,7 @@ func (s *seedList) close() {
 	s.running.Wait()
 }
 
-func (s *seedList) run(ctx context.Context, lookup contacts.Lookup, log *slog.Logger) {
+func (s *seedList) run(ctx context.Context, lookup func(context.Context) ([]string, error), log *slog.Logger) {
 	for failing := false; ; {
 		select {
 		case <-s.stale:

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/internal/seedlist"
 	"github.com/pando-go/pando/clusterd/ring/internal/replica"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -31,5 +30,5 @@ func (s *service) whyNotCreate() string {
 	if s.cfg.Expect == 1 {
 		return ""
 	}
-	return seedlist.Of(s.Node.System()).Seeds.Awaited(s.active.Members)
+	return s.Node.ServiceHandle().AwaitedSeeds(s.active.Members)
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/development"
 	"github.com/pando-go/pando/clusterd/pubsub"
 )
 
@@ -28,8 +27,7 @@ const (
 // To grow into a cluster, pass dir to [Dir] on its first seed, and give the other nodes empty
 // directories. Do not use StartDev with that directory afterwards.
 func StartDev(ctx context.Context, dir string, handlers ...entity.Handler) (*clusterd.Node, error) {
-	cluster, entities := clusterd.Config{Name: "dev"}, entity.Config{IgnoreMissingTypes: true}
-	development.Configure(&cluster)
+	cluster, entities := clusterd.Config{Name: "dev"}.ForDevelopment(), entity.Config{IgnoreMissingTypes: true}
 	cluster.Services = []clusterd.Service{pubsub.Host(), entities.Host(&directory{path: dir, expect: 1}, handlers...)}
 	node, err := clusterd.Start(ctx, cluster)
 	if err != nil {

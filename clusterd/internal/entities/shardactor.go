@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
-	"github.com/pando-go/pando/clusterd/internal/shardpool"
 )
 
 // maxAlarmDelay bounds the wait for a distant timer, because the clock may be set or the machine may sleep.
@@ -37,7 +37,7 @@ type shardActor struct {
 // the actor. That leaves the actor consistent, and it resumes.
 func spawnShardActor(s *shard) (err error) {
 	sa := &shardActor{shard: s}
-	options := append(shardpool.Options(s.rt.sys), actor.WithSupervisor(shardSupervisor{}))
+	options := append(clusterd.NodeOf(s.rt.sys).ServiceHandle().ShardOptions(), actor.WithSupervisor(shardSupervisor{}))
 	s.mailbox, err = actor.Spawn(s.rt.sys, "", func() actor.Behavior[any] { return sa }, options...)
 	return err
 }

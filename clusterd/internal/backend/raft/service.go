@@ -25,6 +25,7 @@ type Node interface {
 	RequireProtocol(version uint32) error
 	Post(to member.Node, service string, payload []byte)
 	Drained(service string)
+	AwaitedSeeds(members []clusterd.Member) string
 	MayAct() bool
 	View() clusterd.View
 }
