@@ -52,7 +52,7 @@ type Removal struct {
 
 // Event is one event of GET /events. A snapshot comes first, then each change.
 type Event struct {
-	Type    string   `json:"type"` // its name in package clusterd/engine, such as MemberChanged
+	Type    string   `json:"type"` // its name in package engine, such as MemberChanged
 	Text    string   `json:"text"` // human-readable description
 	Cluster *Cluster `json:"cluster,omitempty"`
 	Member  *Member  `json:"member,omitempty"`
