@@ -60,19 +60,19 @@ func isLeased(s downing.Strategy) bool {
 type jointStrategy struct{ current, next downing.Strategy }
 
 // Quorum implements downing.Strategy.
-func (s jointStrategy) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return s.current.Quorum(v, have) && s.next.Quorum(v, have)
+func (s jointStrategy) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	return s.current.Quorum(members, have) && s.next.Quorum(members, have)
 }
 
 // Package downing finds this method by type assertion.
 var _ interface {
-	Either(*member.View, func(member.Node) bool) bool
+	Either([]member.Entry, func(member.Node) bool) bool
 } = jointStrategy{}
 
 // Either reports whether one of the two strategies has a quorum. That is all that a node with only
 // that strategy requires.
-func (s jointStrategy) Either(v *member.View, have func(member.Node) bool) bool {
-	return s.current.Quorum(v, have) || s.next.Quorum(v, have)
+func (s jointStrategy) Either(members []member.Entry, have func(member.Node) bool) bool {
+	return s.current.Quorum(members, have) || s.next.Quorum(members, have)
 }
 
 var _ downing.Limiter = jointStrategy{}

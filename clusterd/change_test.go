@@ -40,7 +40,7 @@ func TestNextDowningPreventsSplitBrain(t *testing.T) {
 		})
 	}
 	side := func(s downing.Strategy, mask int) bool {
-		return s.Quorum(&v, func(n member.Node) bool { return mask&(1<<(n.Address[1]-'0')) != 0 })
+		return s.Quorum(v.Members, func(n member.Node) bool { return mask&(1<<(n.Address[1]-'0')) != 0 })
 	}
 	all := []downing.Strategy{downing.KeepMajority{}, downing.KeepOldest{}, downing.KeepReferee{Address: "n2:1"}, downing.StaticQuorum{Size: 4}, downing.DownAll{}}
 	for _, from := range all {

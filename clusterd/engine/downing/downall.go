@@ -7,8 +7,8 @@ import "github.com/pando-go/pando/seedjoin/member"
 type DownAll struct{}
 
 // Quorum implements [Strategy]: all voters.
-func (DownAll) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := countVoters(v, have)
+func (DownAll) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	t := countVoters(members, have)
 	return t.voters > 0 && t.onSide == t.voters
 }
 

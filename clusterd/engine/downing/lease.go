@@ -30,8 +30,8 @@ const defaultLeaseTTL = 5 * time.Second
 
 // Quorum implements [Strategy] with a majority. It determines only which side may try to acquire
 // the lease first. The lease holder decides the views.
-func (LeaseMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return countVoters(v, have).majority()
+func (LeaseMajority) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	return countVoters(members, have).majority()
 }
 
 var _ Leased = LeaseMajority{}

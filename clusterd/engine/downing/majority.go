@@ -8,8 +8,8 @@ import "github.com/pando-go/pando/seedjoin/member"
 type KeepMajority struct{}
 
 // Quorum implements [Strategy].
-func (KeepMajority) Quorum(v *member.View, have func(member.Node) bool) bool {
-	return countVoters(v, have).majority()
+func (KeepMajority) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	return countVoters(members, have).majority()
 }
 
 var _ Sized = KeepMajority{}

@@ -9,8 +9,8 @@ type KeepOldest struct{}
 
 // Quorum implements [Strategy]. A quorum is the oldest voter and at least one other, or all voters
 // except the oldest. With two voters, it is any set that includes the oldest.
-func (KeepOldest) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := countVoters(v, have)
+func (KeepOldest) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	t := countVoters(members, have)
 	if t.voters <= 2 {
 		return t.withOldest
 	}

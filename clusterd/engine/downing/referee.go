@@ -1,6 +1,10 @@
 package downing
 
-import "github.com/pando-go/pando/seedjoin/member"
+import (
+	"sort"
+
+	"github.com/pando-go/pando/seedjoin/member"
+)
 
 // KeepReferee keeps the side that can reach a designated node, such as a node at a third site that
 // both halves of a data center can reach. It suits clusters of two. While the referee is not a
@@ -12,11 +16,12 @@ type KeepReferee struct {
 }
 
 // Quorum implements [Strategy]: any side with the referee.
-func (s KeepReferee) Quorum(v *member.View, have func(member.Node) bool) bool {
-	if m := v.At(s.Address); m != nil && m.Votes() {
-		return have(m.Node)
+func (s KeepReferee) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	i := sort.Search(len(members), func(i int) bool { return member.CompareAddress(members[i].Address, s.Address) >= 0 })
+	if i < len(members) && members[i].Address == s.Address && members[i].Votes() {
+		return have(members[i].Node)
 	}
-	return countVoters(v, have).majority()
+	return countVoters(members, have).majority()
 }
 
 // String returns "keep-referee:" and the address.

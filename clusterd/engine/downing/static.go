@@ -18,8 +18,8 @@ type StaticQuorum struct {
 // Quorum implements [Strategy]: it needs Size voters. A growing or gracefully shrunk cluster with
 // fewer needs all its voters; otherwise a first member could never admit a joiner. A view too large
 // for Size also needs a majority, so that at most one side survives.
-func (s StaticQuorum) Quorum(v *member.View, have func(member.Node) bool) bool {
-	t := countVoters(v, have)
+func (s StaticQuorum) Quorum(members []member.Entry, have func(member.Node) bool) bool {
+	t := countVoters(members, have)
 	return t.majority() && t.onSide >= min(s.Size, t.voters)
 }
 

@@ -6,10 +6,10 @@ import "github.com/pando-go/pando/seedjoin/member"
 // cluster must have the same one. Implementations are values that any
 // goroutine may use.
 type Strategy interface {
-	// Quorum reports whether the voters of v for which have returns true form
-	// a quorum. Any two quorums of one view have a voter in common; a superset
-	// of a quorum is one. It calls have for voters only.
-	Quorum(v *member.View, have func(member.Node) bool) bool
+	// Quorum reports whether the voters for which have returns true form a quorum. members is the
+	// view's list, sorted by address, and must not be modified. Any two quorums of one view have a
+	// voter in common; a superset of a quorum is one. It calls have for voters only.
+	Quorum(members []member.Entry, have func(member.Node) bool) bool
 	// String returns the text form of the strategy, which [Parse] accepts.
 	String() string
 }
@@ -32,16 +32,16 @@ type Sized interface {
 
 // jointStrategy is the strategy of package clusterd while a cluster changes from one to another.
 type jointStrategy interface {
-	Either(*member.View, func(member.Node) bool) bool
+	Either([]member.Entry, func(member.Node) bool) bool
 }
 
 // MayAct reports whether the members for which have returns true may consider themselves a quorum
-// of v. While a cluster changes its strategy, they may need fewer voters than s does.
-func MayAct(s Strategy, v *member.View, have func(member.Node) bool) bool {
+// of a view. While a cluster changes its strategy, they may need fewer voters than s does.
+func MayAct(s Strategy, members []member.Entry, have func(member.Node) bool) bool {
 	if both, ok := s.(jointStrategy); ok {
-		return both.Either(v, have)
+		return both.Either(members, have)
 	}
-	return s.Quorum(v, have)
+	return s.Quorum(members, have)
 }
 
 // tally is what the strategies count in a view.
@@ -51,11 +51,11 @@ type tally struct {
 	withOldest bool // the one with the lowest upNumber is on this side
 }
 
-func countVoters(v *member.View, have func(member.Node) bool) tally {
+func countVoters(members []member.Entry, have func(member.Node) bool) tally {
 	var t tally
 	lowest := ^uint64(0)
-	for i := range v.Members {
-		m := &v.Members[i]
+	for i := range members {
+		m := &members[i]
 		if !m.Votes() {
 			continue
 		}

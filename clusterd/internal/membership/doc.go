@@ -30,9 +30,10 @@
 // Each question has a package below, most of them in internal. They share the views, the
 // facts and a clock; the engine itself passes messages on and joins the answers:
 //
-//	who is there?                     roster, of member and gossip; state for each: peers
+//	who is there?                     roster, of memberstate and gossip; state for each: peers
 //	who is told what, and when?       gossiper
 //	who is silent, who unreachable?   detector and phi, reach; for links brokenlink
+//	who is removed, and when?         removal
 //	who leads?                        leader
 //	what is the next view?            proposal
 //	how is it decided?                consensus; what is known of the views: viewchain

@@ -12,6 +12,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/peers"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/quorumlease"
+	"github.com/pando-go/pando/clusterd/internal/membership/internal/removal"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -87,7 +88,7 @@ type Engine struct {
 	reachability reachability
 	// downingTimers records how long each member has been unreachable, which determines when a
 	// leader may propose its removal.
-	downingTimers downing.Timers
+	downingTimers removal.Timers
 	// hosting holds the lease for running entities as of the last accepted input. That lease is zero
 	// unless the node is Up or Leaving and has not drained.
 	hosting hosting

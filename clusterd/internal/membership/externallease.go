@@ -18,7 +18,7 @@ func (e *Engine) maintainExternalLease() {
 	if e.external == nil || e.external.ClaimPending(e.now) {
 		return
 	}
-	majority := e.cfg.Downing.Quorum(e.views.Decided, func(n member.Node) bool { return n == e.self || e.reachability.reachable(n) })
+	majority := e.cfg.Downing.Quorum(e.views.Decided.Members, func(n member.Node) bool { return n == e.self || e.reachability.reachable(n) })
 	mayAcquire := e.external.MayAcquire(e.now, majority, drift(&e.cfg.Timing))
 	// A node that an acknowledged view removes cannot lead. Its lease would keep the others from
 	// finishing that view.

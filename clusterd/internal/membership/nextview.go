@@ -93,7 +93,7 @@ func (e *Engine) downSelfWithoutQuorum() {
 		return
 	}
 	s, v, reachable := e.cfg.Downing, e.views.Decided, e.reachability.reachable
-	if !s.Quorum(v, reachable) && downing.MayAct(s, v, reachable) && len(e.downingTimers.Due(e.now, e.cfg.Timing.GiveUp, 0)) > 0 {
+	if !s.Quorum(v.Members, reachable) && downing.MayAct(s, v.Members, reachable) && len(e.downingTimers.Due(e.now, e.cfg.Timing.GiveUp, 0)) > 0 {
 		e.requestRemoval(e.self, member.CauseDown)
 	}
 }

@@ -46,11 +46,11 @@ func (e *Engine) replacedVoters() []member.Node {
 			return nil
 		}
 	}
-	if len(list) == 0 || e.cfg.Downing.Quorum(v, func(n member.Node) bool { return !slices.Contains(list, n) }) {
+	if len(list) == 0 || e.cfg.Downing.Quorum(v.Members, func(n member.Node) bool { return !slices.Contains(list, n) }) {
 		return nil
 	}
 	newcomer := func(n member.Node) bool { return !v.Votes(n) && e.roster().RemovalCause(n) != member.CauseReplaced }
-	if downing.MayAct(e.cfg.Downing, e.views.Acked, newcomer) {
+	if downing.MayAct(e.cfg.Downing, e.views.Acked.Members, newcomer) {
 		return nil
 	}
 	return list

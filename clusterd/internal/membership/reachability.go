@@ -3,9 +3,9 @@ package membership
 import (
 	"slices"
 
-	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/brokenlink"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/leader"
+	"github.com/pando-go/pando/clusterd/internal/membership/internal/removal"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -133,7 +133,7 @@ func (e *Engine) dueForDowning() []member.Node {
 	if !e.lease.HeldFor(e.cfg.Timing.Accuse) {
 		return nil
 	}
-	stable := downing.StableAfter(e.cfg.Timing.StableAfter, len(e.views.Decided.Members))
+	stable := removal.StableAfter(e.cfg.Timing.StableAfter, len(e.views.Decided.Members))
 	return e.downingTimers.Due(e.now, stable, e.cfg.Timing.Accuse/2)
 }
 

@@ -167,7 +167,7 @@ func (c *Core) recordFormerCluster(gone engine.SelfRemoved) {
 			return // it was alone: that cluster ended with it
 		}
 		last, strategy := c.engine.InspectViews().Decided, c.downing
-		quorum := func(have func(member.Node) bool) bool { return downing.MayAct(strategy, last, have) }
+		quorum := func(have func(member.Node) bool) bool { return downing.MayAct(strategy, last.Members, have) }
 		c.rejoin.Cluster = seedjoin.Former{Identity: c.standing.Identity, Voters: voters, Stores: c.stores.cluster, Quorum: quorum}
 	}
 }

@@ -14,7 +14,7 @@ type views struct {
 
 func (v views) Quorum(have func(member.Node) bool) bool {
 	held := v.engine.InspectViews()
-	return downing.MayAct(v.downing, held.Decided, have) || downing.MayAct(v.downing, held.Acked, have)
+	return downing.MayAct(v.downing, held.Decided.Members, have) || downing.MayAct(v.downing, held.Acked.Members, have)
 }
 
 func (v views) Removes(n member.Node) bool {

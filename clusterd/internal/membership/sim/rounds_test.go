@@ -132,7 +132,7 @@ func (r *round) lives() string {
 		for _, id := range side {
 			names[sim.Address(id)] = true
 		}
-		if rule.Quorum(v, func(n member.Node) bool { return names[n.Address] }) {
+		if rule.Quorum(v.Members, func(n member.Node) bool { return names[n.Address] }) {
 			return text(side)
 		}
 	}

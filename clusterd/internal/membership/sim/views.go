@@ -225,7 +225,7 @@ func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
 // quorum reports whether the voters of v for which have returns true form a quorum.
 func (s *Sim) quorum(v *member.View, have func(member.Node) bool) bool {
 	if s.cfg.Downing != nil {
-		return s.cfg.Downing.Quorum(v, have)
+		return s.cfg.Downing.Quorum(v.Members, have)
 	}
 	return majority(v, have)
 }

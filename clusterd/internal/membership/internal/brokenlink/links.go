@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/internal/removal"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -82,7 +83,7 @@ func (links Links) MembersToRemove(now time.Time, timeout time.Duration, v *memb
 	if len(ends) == 0 {
 		return nil
 	}
-	return slices.DeleteFunc(downing.Cover(v, broken, s), func(n member.Node) bool { return !slices.Contains(ends, n) })
+	return slices.DeleteFunc(removal.Cover(v, broken, s), func(n member.Node) bool { return !slices.Contains(ends, n) })
 }
 
 // BlocksJoiner reports whether a joiner has a broken link to a member of v: it would be removed for

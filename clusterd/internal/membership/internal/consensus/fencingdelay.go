@@ -75,7 +75,7 @@ func (c *Consensus) allQuiet() bool {
 			return false
 		}
 	}
-	return c.cfg.External != nil || c.without(rules.V4Quorum) || b.Base != nil && c.cfg.Downing.Quorum(b.Base, b.Quiet)
+	return c.cfg.External != nil || c.without(rules.V4Quorum) || b.Base != nil && c.cfg.Downing.Quorum(b.Base.Members, b.Quiet)
 }
 
 // isQuiet reports whether this node has answered nobody whom v removes for T_w.

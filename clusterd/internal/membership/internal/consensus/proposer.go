@@ -152,7 +152,7 @@ func (c *Consensus) promisedByQuorum() bool {
 	case c.cfg.External != nil:
 		return c.cfg.External.Holds(c.now())
 	}
-	return c.cfg.Downing.Quorum(c.views.Decided, c.proposer.ballot.HasPromise)
+	return c.cfg.Downing.Quorum(c.views.Decided.Members, c.proposer.ballot.HasPromise)
 }
 
 // sendPrepare sends Prepare, once in each retry interval, to the members that have not promised. No
@@ -279,7 +279,7 @@ func (c *Consensus) ackedByQuorum() bool {
 	if c.without(rules.V3Voters) {
 		acked = func(n member.Node) bool { return c.proposer.ballot.Acked(n) || !c.node.Reachable(n) }
 	}
-	return c.without(rules.V3Quorum) || c.cfg.Downing.Quorum(c.views.Decided, acked)
+	return c.without(rules.V3Quorum) || c.cfg.Downing.Quorum(c.views.Decided.Members, acked)
 }
 
 // decide makes the proposal the decided view. The members that it removes are told at once,

@@ -32,7 +32,7 @@ func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downi
 	}
 	b.collectTimes(v, answered)
 	quorum := func(since time.Time) bool {
-		return s.Quorum(v, func(n member.Node) bool {
+		return s.Quorum(v.Members, func(n member.Node) bool {
 			at := newest(n)
 			return n == self || !at.IsZero() && !at.Before(since)
 		})

@@ -41,7 +41,7 @@ func TestSince(t *testing.T) {
 			want := time.Time{}
 			for second := int64(1); second <= now.Unix(); second++ {
 				since := time.Unix(second, 0)
-				if v.Voters() > 0 && s.Quorum(v, func(n member.Node) bool { return n == self || !answers[n].Before(since) }) {
+				if v.Voters() > 0 && s.Quorum(v.Members, func(n member.Node) bool { return n == self || !answers[n].Before(since) }) {
 					want = since
 				}
 			}

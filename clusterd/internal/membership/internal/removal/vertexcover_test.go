@@ -1,4 +1,4 @@
-package downing
+package removal
 
 import (
 	"math/bits"
@@ -6,37 +6,38 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
-func link(a, b int) Link { return Link{A: node(a), B: node(b)} }
+func link(a, b int) downing.Link { return downing.Link{A: node(a), B: node(b)} }
 
 func TestCover(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		n     int // the last is the oldest
-		links []Link
+		links []downing.Link
 		want  []member.Node
-		s     Strategy // nil = keep-majority
+		s     downing.Strategy // nil = keep-majority
 	}{
 		{"no broken link", 3, nil, nil, nil},
-		{"one link: the younger goes", 3, []Link{link(2, 3)}, []member.Node{node(2)}, nil},
-		{"either order", 3, []Link{link(3, 2), link(2, 3)}, []member.Node{node(2)}, nil},
-		{"a star: its centre goes", 5, []Link{link(5, 1), link(5, 2), link(3, 5)}, []member.Node{node(5)}, nil},
-		{"a triangle", 4, []Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, nil},
-		{"two pairs", 5, []Link{link(1, 4), link(2, 5)}, []member.Node{node(1), node(2)}, nil},
-		{"a stranger", 3, []Link{link(1, 9)}, nil, nil},
-		{"itself", 3, []Link{link(1, 1)}, nil, nil},
-		{"most would go", 3, []Link{link(1, 2), link(2, 3), link(1, 3)}, nil, nil},
-		{"a triangle, and who is left is enough", 3, []Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, KeepReferee{"h:3"}},
-		{"the referee stays", 3, []Link{link(1, 3)}, []member.Node{node(3)}, KeepReferee{"h:1"}},
-		{"the referee stays, though it has most broken links", 5, []Link{link(1, 2), link(1, 3), link(1, 4)}, []member.Node{node(2), node(3), node(4)}, KeepReferee{"h:1"}},
-		{"down-all: nobody can be spared", 3, []Link{link(2, 3)}, nil, DownAll{}},
-		{"static: too few would be left", 4, []Link{link(1, 2), link(3, 4)}, nil, StaticQuorum{Size: 3}},
+		{"one link: the younger goes", 3, []downing.Link{link(2, 3)}, []member.Node{node(2)}, nil},
+		{"either order", 3, []downing.Link{link(3, 2), link(2, 3)}, []member.Node{node(2)}, nil},
+		{"a star: its centre goes", 5, []downing.Link{link(5, 1), link(5, 2), link(3, 5)}, []member.Node{node(5)}, nil},
+		{"a triangle", 4, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, nil},
+		{"two pairs", 5, []downing.Link{link(1, 4), link(2, 5)}, []member.Node{node(1), node(2)}, nil},
+		{"a stranger", 3, []downing.Link{link(1, 9)}, nil, nil},
+		{"itself", 3, []downing.Link{link(1, 1)}, nil, nil},
+		{"most would go", 3, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, nil, nil},
+		{"a triangle, and who is left is enough", 3, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, downing.KeepReferee{"h:3"}},
+		{"the referee stays", 3, []downing.Link{link(1, 3)}, []member.Node{node(3)}, downing.KeepReferee{"h:1"}},
+		{"the referee stays, though it has most broken links", 5, []downing.Link{link(1, 2), link(1, 3), link(1, 4)}, []member.Node{node(2), node(3), node(4)}, downing.KeepReferee{"h:1"}},
+		{"down-all: nobody can be spared", 3, []downing.Link{link(2, 3)}, nil, downing.DownAll{}},
+		{"static: too few would be left", 4, []downing.Link{link(1, 2), link(3, 4)}, nil, downing.StaticQuorum{Size: 3}},
 	} {
 		if c.s == nil {
-			c.s = KeepMajority{}
+			c.s = downing.KeepMajority{}
 		}
 		if got := Cover(view(c.n), c.links, c.s); !slices.Equal(got, c.want) {
 			t.Errorf("%s: got %v, want %v", c.name, got, c.want)
@@ -51,13 +52,13 @@ func TestCoverIsSmallest(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 1))
 	for range 2000 {
 		n, s := 2+r.IntN(8), strategies[r.IntN(len(strategies))]
-		var links []Link
+		var links []downing.Link
 		for range r.IntN(12) {
 			links = append(links, link(1+r.IntN(n), 1+r.IntN(n)))
 		}
 		smallest, possible := n, false
 		for mask := range 1 << n {
-			if covers(links, subset(mask)) && s.Quorum(view(n), subset((1<<n-1)&^mask)) {
+			if covers(links, subset(mask)) && s.Quorum(view(n).Members, subset((1<<n-1)&^mask)) {
 				possible = true
 				smallest = min(smallest, bits.OnesCount(uint(mask)))
 			}
@@ -78,7 +79,7 @@ func TestCoverIsSmallest(t *testing.T) {
 	}
 }
 
-func covers(links []Link, has func(member.Node) bool) bool {
+func covers(links []downing.Link, has func(member.Node) bool) bool {
 	for _, l := range links {
 		if l.A != l.B && !has(l.A) && !has(l.B) {
 			return false
@@ -90,11 +91,11 @@ func covers(links []Link, has func(member.Node) bool) bool {
 // TestCoverOfManyLinks has no time for the smallest set, yet leaves no link.
 func TestCoverOfManyLinks(t *testing.T) {
 	r := rand.New(rand.NewPCG(2, 2))
-	var links []Link
+	var links []downing.Link
 	for range 400 {
 		links = append(links, link(1+r.IntN(99), 1+r.IntN(99)))
 	}
-	cover := Cover(view(100), links, KeepReferee{"h:100"})
+	cover := Cover(view(100), links, downing.KeepReferee{"h:100"})
 	if !covers(links, func(m member.Node) bool { return slices.Contains(cover, m) }) {
 		t.Errorf("%d members leave a link broken", len(cover))
 	}
@@ -102,11 +103,11 @@ func TestCoverOfManyLinks(t *testing.T) {
 
 // asked counts how often a strategy is.
 type asked struct {
-	Strategy
+	downing.Strategy
 	times int
 }
 
-func (a *asked) Quorum(v *member.View, have func(member.Node) bool) bool {
+func (a *asked) Quorum(v []member.Entry, have func(member.Node) bool) bool {
 	a.times++
 	return a.Strategy.Quorum(v, have)
 }
@@ -115,11 +116,11 @@ func (a *asked) Quorum(v *member.View, have func(member.Node) bool) bool {
 // vain at each beat, and must not be stuck in that.
 func TestCoverWithoutAnAnswerIsQuick(t *testing.T) {
 	const n = 300
-	var links []Link
+	var links []downing.Link
 	for i := range maxCover {
 		links = append(links, link(2*i+1, 2*i+2))
 	}
-	for _, s := range []Strategy{DownAll{}, StaticQuorum{Size: n - 5}} {
+	for _, s := range []downing.Strategy{downing.DownAll{}, downing.StaticQuorum{Size: n - 5}} {
 		a := &asked{Strategy: s}
 		if got := Cover(view(n), links, a); len(got) > 0 {
 			t.Errorf("%s: got %v, want nobody", s, got)

@@ -1,4 +1,4 @@
-package downing
+package removal
 
 import (
 	"math"

@@ -1,16 +1,12 @@
-package downing
+package removal
 
 import (
 	"cmp"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/seedjoin/member"
 )
-
-// Link is a broken connection between two members.
-type Link struct {
-	A, B member.Node
-}
 
 // maxCover bounds the search for the smallest cover. A cluster that needs a larger one is
 // partitioned, which the quorum resolves, and a timely answer matters more than the best one.
@@ -25,7 +21,7 @@ const maxVoterChecks = 1 << 17
 // strategy give the same set on all nodes. The set is empty if no link is broken or no set leaves a
 // quorum. Links with an end outside the view are ignored. Above twelve members the set may not be
 // minimal: it is then chosen greedily, most broken links first.
-func Cover(v *member.View, links []Link, s Strategy) []member.Node {
+func Cover(v *member.View, links []downing.Link, s downing.Strategy) []member.Node {
 	g := newGraph(v, links)
 	if len(g.edges) == 0 {
 		return nil
@@ -37,7 +33,7 @@ func Cover(v *member.View, links []Link, s Strategy) []member.Node {
 	checks := 0
 	leavesQuorum := func(cover []int) bool {
 		checks += len(v.Members)
-		return checks <= max(maxVoterChecks, len(v.Members)) && s.Quorum(v, func(n member.Node) bool {
+		return checks <= max(maxVoterChecks, len(v.Members)) && s.Quorum(v.Members, func(n member.Node) bool {
 			at, isVertex := vertexOf[n]
 			return !isVertex || !slices.Contains(cover, at)
 		})
@@ -70,7 +66,7 @@ type graph struct {
 	pruning bool     // a cover was found that leaves no quorum
 }
 
-func newGraph(v *member.View, links []Link) *graph {
+func newGraph(v *member.View, links []downing.Link) *graph {
 	g := &graph{}
 	age := func(n member.Node) uint64 { return v.Find(n).UpNumber }
 	for _, l := range links {
