@@ -33,14 +33,14 @@ func TestNextTimingIsSafeWithOldAndNewTiming(t *testing.T) {
 
 // Two sides of a cut never both go on, whatever each has of a change.
 func TestNextDowningPreventsSplitBrain(t *testing.T) {
-	var v member.View
+	var members []member.Entry
 	for i := range 5 {
-		v.Members = append(v.Members, member.Entry{
+		members = append(members, member.Entry{
 			Node: member.Node{Address: fmt.Sprintf("n%d:1", i), UID: 1}, Status: member.Up, UpNumber: uint64(5 - i),
 		})
 	}
 	side := func(s downing.Strategy, mask int) bool {
-		return s.Quorum(v.Members, func(n member.Node) bool { return mask&(1<<(n.Address[1]-'0')) != 0 })
+		return s.Quorum(members, func(n member.Node) bool { return mask&(1<<(n.Address[1]-'0')) != 0 })
 	}
 	all := []downing.Strategy{downing.KeepMajority{}, downing.KeepOldest{}, downing.KeepReferee{Address: "n2:1"}, downing.StaticQuorum{Size: 4}, downing.DownAll{}}
 	for _, from := range all {

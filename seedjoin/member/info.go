@@ -45,6 +45,13 @@ func (i *Info) Has(role string) bool {
 	return ok
 }
 
+// Equal reports whether i and o say the same.
+func (i *Info) Equal(o *Info) bool {
+	return i.Zone == o.Zone && i.Version == o.Version && i.Speaks() == o.Speaks() && i.finalized() == o.finalized() &&
+		i.NonVoting == o.NonVoting && i.Leaving == o.Leaving && i.Voteless == o.Voteless && slices.Equal(i.Roles, o.Roles) &&
+		slices.Equal(i.Kinds, o.Kinds) && slices.Equal(i.Meta, o.Meta)
+}
+
 // Canonical returns a copy with slices of its own, sorted and without duplicates.
 func (i Info) Canonical() Info {
 	i.Roles, i.Kinds = sorted(i.Roles), sorted(i.Kinds)
@@ -87,7 +94,7 @@ type Pair struct {
 // The size limits of an [Info].
 const (
 	MaxMeta = 1 << 10 // bytes of all keys and values in Info.Meta
-	MaxInfo = 8 << 10 // bytes of everything in an Info
+	maxInfo = 8 << 10 // bytes of everything in an Info
 )
 
 // Validate returns an error if the info exceeds its limits.
@@ -102,11 +109,11 @@ func (i *Info) Validate() error {
 	if (i.NonVoting || i.Leaving > 0) && meta > MaxMeta-3 {
 		return fmt.Errorf("member: meta of %d bytes, want at most %d for a member that is non-voting or has a long leave timeout", meta, MaxMeta-3)
 	}
-	if i.Size() <= MaxInfo { // which is more than it has in its canonical form
+	if i.Size() <= maxInfo { // which is more than it has in its canonical form
 		return nil
 	}
-	if n := len(i.appendBinary(nil)); n > MaxInfo {
-		return fmt.Errorf("member: info of %d bytes, want at most %d", n, MaxInfo)
+	if n := len(i.AppendBinary(nil)); n > maxInfo {
+		return fmt.Errorf("member: info of %d bytes, want at most %d", n, maxInfo)
 	}
 	return nil
 }

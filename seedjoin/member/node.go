@@ -100,13 +100,13 @@ func splitHostPort(address string) (host string, port int) {
 	return address[:colon], n
 }
 
-// MaxAddress is the maximum length of an address in bytes.
-const MaxAddress = 512
+// maxAddress is the maximum length of an address in bytes.
+const maxAddress = 512
 
 // Validate returns an error unless the node names one incarnation.
 func (n Node) Validate() error {
-	if n.Address == "" || len(n.Address) > MaxAddress {
-		return fmt.Errorf("member: address of %d bytes, want 1 to %d", len(n.Address), MaxAddress)
+	if n.Address == "" || len(n.Address) > maxAddress {
+		return fmt.Errorf("member: address of %d bytes, want 1 to %d", len(n.Address), maxAddress)
 	}
 	if n.UID == 0 {
 		return fmt.Errorf("member: %s has no UID", n.Address)

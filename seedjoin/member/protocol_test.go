@@ -31,7 +31,7 @@ func TestVersionsTravelAsAPair(t *testing.T) {
 				t.Errorf("Pairs: got %q, want %q", got, c.pairs)
 			}
 			plain := Info{Meta: c.pairs}
-			if got, want := c.info.appendBinary(nil), plain.appendBinary(nil); !bytes.Equal(got, want) {
+			if got, want := c.info.AppendBinary(nil), plain.AppendBinary(nil); !bytes.Equal(got, want) {
 				t.Errorf("got the bytes %q, want %q", got, want)
 			}
 			var back Info

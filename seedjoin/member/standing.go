@@ -1,6 +1,6 @@
 package member
 
-// Standing is the membership state that package engine passes to package seedjoin. The zero
+// Standing is the membership state that package membership passes to package seedjoin. The zero
 // Standing means that the node is not a member.
 type Standing struct {
 	Identity Identity

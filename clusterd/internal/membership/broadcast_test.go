@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -119,7 +120,7 @@ func TestBroadcastAsksForTheWholeView(t *testing.T) {
 	next, later := *base, *base
 	next.Number, later.Number = base.Number+1, base.Number+2
 	next.Term.Counter, later.Term.Counter = 50, 50
-	term := member.Term{Counter: 50, Leader: p.get("a").self}
+	term := memberstate.Term{Counter: 50, Leader: p.get("a").self}
 	step := func(b Body) []*Message {
 		t.Helper()
 		if err := c.Step(p.now, &Message{From: p.get("a").self, To: c.self, Identity: c.id, Body: b}); err != nil {
@@ -127,7 +128,7 @@ func TestBroadcastAsksForTheWholeView(t *testing.T) {
 		}
 		return c.Ready().Messages
 	}
-	lacks := slices.ContainsFunc(step(&Accept{Term: term, Change: member.Diff(&next, &later)}), func(m *Message) bool {
+	lacks := slices.ContainsFunc(step(&Accept{Term: term, Change: memberstate.Diff(&next, &later)}), func(m *Message) bool {
 		l, ok := m.Body.(*Lack)
 		return ok && l.Number == next.Number
 	})
@@ -138,7 +139,7 @@ func TestBroadcastAsksForTheWholeView(t *testing.T) {
 		a, ok := m.Body.(*Ack)
 		return ok && a.Number == later.Number
 	})
-	if !acks || !member.Diff(&next, &later).Names(c.Inspect().Acked) {
+	if !acks || !memberstate.Diff(&next, &later).Names(c.Inspect().Acked) {
 		t.Error("got no acknowledgement once the view had come")
 	}
 }
@@ -155,8 +156,8 @@ func TestHigherTermAbortsTheBroadcast(t *testing.T) {
 	next.Number++
 	next.Term.Counter = 60
 	a, b, c := p.get("a").self, p.get("b").self, p.get("c").self
-	low := &Accept{Term: member.Term{Counter: 60, Leader: a}, Change: member.Diff(base, &next), Leg: Leg{Ticket: 9, Share: []member.Node{c}}}
-	for _, body := range []Body{low, &Prepare{Term: member.Term{Counter: 61, Leader: b}, Base: base.Number, Leg: Leg{Ticket: 1}}} {
+	low := &Accept{Term: memberstate.Term{Counter: 60, Leader: a}, Change: memberstate.Diff(base, &next), Leg: Leg{Ticket: 9, Share: []member.Node{c}}}
+	for _, body := range []Body{low, &Prepare{Term: memberstate.Term{Counter: 61, Leader: b}, Base: base.Number, Leg: Leg{Ticket: 1}}} {
 		if err := d.Step(p.now, &Message{From: a, To: d.self, Identity: d.id, Body: body}); err != nil {
 			t.Fatal(err)
 		}

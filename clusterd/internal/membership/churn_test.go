@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -35,7 +36,7 @@ func (p *pump) addTombstones(count int) {
 			v.Number++
 		}
 		n := member.Node{Address: fmt.Sprintf("pod-%05d.pando.default.svc.cluster.local:7001", i), UID: 1}
-		v.Removed = append(v.Removed, member.Tombstone{Node: n, View: v.Number, Cause: member.CauseLeft})
+		v.Removed = append(v.Removed, memberstate.Tombstone{Node: n, View: v.Number, Cause: member.CauseLeft})
 	}
 	for _, b := range p.nodes {
 		b.consensus.Learn(&v)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -214,7 +215,7 @@ func TestTheDeadStayDead(t *testing.T) {
 	p.cluster("a", "b", "c")
 	c := p.get("c")
 	late := &Message{From: p.get("b").self, To: p.get("a").self, Identity: c.id, Body: &Delta{
-		Records: []*member.Record{c.ownRecord()},
+		Records: []*memberstate.Record{c.ownRecord()},
 	}}
 	p.crash("c")
 	p.wantUp(10*time.Second, "a", "b")
@@ -266,7 +267,7 @@ func TestSkippedViews(t *testing.T) {
 	}
 	// All that b learns of the removal is the last view: no fact on f reaches it.
 	p.drop = kind[*Delta](func(m *Message) bool {
-		return to("b")(m) && slices.ContainsFunc(m.Body.(*Delta).Records, func(r *member.Record) bool { return r.Node == f })
+		return to("b")(m) && slices.ContainsFunc(m.Body.(*Delta).Records, func(r *memberstate.Record) bool { return r.Node == f })
 	})
 	p.until(2*time.Second, "b caught up", func() bool { return p.get("b").Inspect().Decided.Number == removed.Number })
 	p.crash("a")

@@ -14,6 +14,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/removal"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -126,7 +127,7 @@ func New(cfg Config) (*Engine, error) {
 	e.consensus = e.newConsensus()
 	e.table.Limit = e.cfg.MaxMessage
 	e.published.snapshot = engine.Snapshot{Self: e.self}
-	e.published.previous.view = &member.View{}
+	e.published.previous.view = &memberstate.View{}
 	e.published.standing, e.stale = nonMemberStanding(), staleSnapshot|staleMembers
 	return e, nil
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/gossiper"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
@@ -23,7 +24,7 @@ func (e *Engine) newGossiper() *gossiper.Gossiper {
 }
 
 // mergeRecord merges a record and reports whether that changed anything.
-func (e *Engine) mergeRecord(r *member.Record) bool {
+func (e *Engine) mergeRecord(r *memberstate.Record) bool {
 	if e.isAheadOfView(r) || !e.admissible(r) {
 		return false
 	}
@@ -49,7 +50,7 @@ func (e *Engine) mergeRecord(r *member.Record) bool {
 // yet. That view comes soon, with all its tombstones. Until then an earlier view, which still lists
 // the member, may become active: users would see the member go and come back. The record of a later
 // incarnation implies the removal of the one that it replaces.
-func (e *Engine) isAheadOfView(r *member.Record) bool {
+func (e *Engine) isAheadOfView(r *memberstate.Record) bool {
 	if r.Live() && r.Address != e.self.Address && r.Accepted > e.views.Decided.Number+1 {
 		old := e.table.Record(r.Address)
 		return old != nil && old.Live() && old.UID < r.UID
@@ -59,7 +60,7 @@ func (e *Engine) isAheadOfView(r *member.Record) bool {
 
 // admissible reports whether a record may enter the table. An unknown address is refused if the
 // table is full, or if the record is so old that its tombstone may have been pruned.
-func (e *Engine) admissible(r *member.Record) bool {
+func (e *Engine) admissible(r *memberstate.Record) bool {
 	if r.Node == e.self || e.table.Record(r.Address) != nil {
 		return true
 	}
@@ -104,10 +105,10 @@ func (e *Engine) mergeRow(row *reach.Row) bool {
 }
 
 // ownRecord returns this node's record. The node must be a member.
-func (e *Engine) ownRecord() *member.Record { return e.table.Record(e.self.Address) }
+func (e *Engine) ownRecord() *memberstate.Record { return e.table.Record(e.self.Address) }
 
 // updateOwnRecord changes the part of the record that this node owns, and announces it.
-func (e *Engine) updateOwnRecord(change func(*member.Own)) {
+func (e *Engine) updateOwnRecord(change func(*memberstate.Own)) {
 	r := *e.ownRecord()
 	change(&r.Own)
 	r.Own.Version++
@@ -117,7 +118,7 @@ func (e *Engine) updateOwnRecord(change func(*member.Own)) {
 
 // requestRemoval marks n for removal in its record, and announces that.
 func (e *Engine) requestRemoval(n member.Node, cause member.Cause) {
-	r := member.Record{Node: n, Accepted: e.views.Decided.Number}
+	r := memberstate.Record{Node: n, Accepted: e.views.Decided.Number}
 	if held := e.roster().Record(n); held != nil {
 		r = *held
 	}
@@ -149,4 +150,6 @@ func (e *Engine) announce(f gossip.Facts) {
 	e.gossiper.Announce(f)
 }
 
-func factOf(r *member.Record) gossip.Facts { return gossip.Facts{Records: []*member.Record{r}} }
+func factOf(r *memberstate.Record) gossip.Facts {
+	return gossip.Facts{Records: []*memberstate.Record{r}}
+}

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/externallease"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -64,13 +65,15 @@ func (f *fuzzSource) nodes() []member.Node {
 	return list
 }
 
-func (f *fuzzSource) term() member.Term { return member.Term{Counter: f.number(), Leader: f.node()} }
+func (f *fuzzSource) term() memberstate.Term {
+	return memberstate.Term{Counter: f.number(), Leader: f.node()}
+}
 
-func (f *fuzzSource) view() *member.View {
+func (f *fuzzSource) view() *memberstate.View {
 	if f.n(8) == 0 {
 		return nil
 	}
-	v := &member.View{Number: f.number(), Term: f.term(), NextUp: 9, Floor: f.number(), Open: f.flag()}
+	v := &memberstate.View{Number: f.number(), Term: f.term(), NextUp: 9, Floor: f.number(), Open: f.flag()}
 	for i := range f.n(5) {
 		n := member.Node{Address: fmt.Sprintf("%c:1", 'a'+i), UID: f.number()}
 		if n.Address == f.self.Address && f.flag() {
@@ -79,7 +82,7 @@ func (f *fuzzSource) view() *member.View {
 		v.Members = append(v.Members, member.Entry{Node: n, Status: member.Status(f.n(9)), UpNumber: f.number()})
 	}
 	for range f.n(3) {
-		v.Removed = append(v.Removed, member.Tombstone{Node: f.node(), View: f.number(), Cause: member.Cause(f.n(6))})
+		v.Removed = append(v.Removed, memberstate.Tombstone{Node: f.node(), View: f.number(), Cause: member.Cause(f.n(6))})
 	}
 	return v
 }
@@ -108,18 +111,18 @@ func (f *fuzzSource) page() *Page {
 }
 
 // patch is between two views, or one that nobody made.
-func (f *fuzzSource) patch() *member.Patch {
+func (f *fuzzSource) patch() *memberstate.Patch {
 	base, next := f.view(), f.view()
 	if base == nil || next == nil {
 		return nil
 	}
 	if f.flag() {
 		next.Number = base.Number + 1
-		return member.Diff(base, next)
+		return memberstate.Diff(base, next)
 	}
 	head := *next
 	head.Members, head.Removed = nil, nil
-	return &member.Patch{Base: f.number(), BaseTerm: f.term(), Head: head, Gone: []string{"d:1"}, Members: next.Members, Removed: next.Removed}
+	return &memberstate.Patch{Base: f.number(), BaseTerm: f.term(), Head: head, Gone: []string{"d:1"}, Members: next.Members, Removed: next.Removed}
 }
 
 func (f *fuzzSource) leg() Leg { return Leg{Ticket: f.number(), Share: f.nodes()} }
@@ -135,14 +138,14 @@ func (f *fuzzSource) note() gossip.Note {
 	}
 }
 
-func (f *fuzzSource) record() *member.Record {
+func (f *fuzzSource) record() *memberstate.Record {
 	if f.n(16) == 0 {
 		return nil
 	}
-	return &member.Record{
+	return &memberstate.Record{
 		Node:     f.node(),
 		Accepted: f.number(),
-		Own:      member.Own{Version: f.number(), Present: f.flag(), Leaving: f.flag(), Drained: f.flag()},
+		Own:      memberstate.Own{Version: f.number(), Present: f.flag(), Leaving: f.flag(), Drained: f.flag()},
 		Wanted:   member.Cause(f.n(6)),
 		Removed:  f.number() / 4,
 	}

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -12,14 +13,14 @@ type Standing = member.Standing
 // it is immutable.
 type Inspection struct {
 	Identity member.Identity
-	Promised member.Term      // no lower term is acknowledged
-	Ballot   member.Term      // under which Acked was acknowledged
-	Acked    *member.View     // the newest view acknowledged; nil = none
-	Decided  *member.View     // the newest view known decided; nil = none
-	Active   *member.View     // the newest view known active; nil = none
-	Records  []*member.Record // sorted by address, tombstones too
-	Rows     []*reach.Row     // sorted by observer's address
-	Removed  bool             // this incarnation knows that it was removed
+	Promised memberstate.Term      // no lower term is acknowledged
+	Ballot   memberstate.Term      // under which Acked was acknowledged
+	Acked    *memberstate.View     // the newest view acknowledged; nil = none
+	Decided  *memberstate.View     // the newest view known decided; nil = none
+	Active   *memberstate.View     // the newest view known active; nil = none
+	Records  []*memberstate.Record // sorted by address, tombstones too
+	Rows     []*reach.Row          // sorted by observer's address
+	Removed  bool                  // this incarnation knows that it was removed
 
 	Facts       uint64 // digest of Records and Rows
 	Unreachable int    // how many members are, as this node sees it

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/gossiper"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -21,9 +22,9 @@ func (e *Engine) formCluster(f Bootstrap) error {
 	if e.cfg.FinalizeUpgrades {
 		e.cfg.Info.Finalized = e.cfg.Info.Speaks()
 	}
-	view := &member.View{
+	view := &memberstate.View{
 		Number: 1,
-		Term:   member.Term{Counter: 1, Leader: e.self},
+		Term:   memberstate.Term{Counter: 1, Leader: e.self},
 		Members: []member.Entry{{
 			Node:     e.self,
 			Status:   member.Up,
@@ -34,12 +35,12 @@ func (e *Engine) formCluster(f Bootstrap) error {
 	}
 	view.Open = e.cfg.minimums.Met(view.Members, nil)
 	e.views.Promised = view.Term
-	e.becomeMember(view, 1, &member.Record{Node: e.self})
+	e.becomeMember(view, 1, &memberstate.Record{Node: e.self})
 	return nil
 }
 
 // becomeMember starts the protocols with this node's first view.
-func (e *Engine) becomeMember(v *member.View, active uint64, own *member.Record) {
+func (e *Engine) becomeMember(v *memberstate.View, active uint64, own *memberstate.Record) {
 	e.partialView = nil
 	e.nextHeartbeatAt = e.now
 	e.consensus.Learn(v)
@@ -52,7 +53,7 @@ func (e *Engine) becomeMember(v *member.View, active uint64, own *member.Record)
 }
 
 // markPresent fills in the record of a node that has joined.
-func (e *Engine) markPresent(o *member.Own) {
+func (e *Engine) markPresent(o *memberstate.Own) {
 	o.Present, o.Info = true, e.cfg.Info
 }
 
@@ -119,10 +120,10 @@ func (e *Engine) admit(a Admit) error {
 		if err := e.checkLimit(&a.Info); err != nil {
 			return err
 		}
-		r := &member.Record{
+		r := &memberstate.Record{
 			Node:     a.Node,
 			Accepted: e.views.Decided.Number + 1,
-			Own:      member.Own{Info: a.Info.Canonical()},
+			Own:      memberstate.Own{Info: a.Info.Canonical()},
 		}
 		if !e.mergeRecord(r) {
 			return ErrFull
@@ -180,7 +181,7 @@ func (e *Engine) checkJoiner(n member.Node) error {
 		}
 		return &OldUIDError{Exceed: exceed}
 	}
-	for _, v := range []*member.View{e.views.Decided, e.views.Acked} {
+	for _, v := range []*memberstate.View{e.views.Decided, e.views.Acked} {
 		if m := v.At(n.Address); m != nil && m.UID != n.UID {
 			return ErrAddressInUse
 		}
@@ -196,7 +197,7 @@ func (e *Engine) checkJoiner(n member.Node) error {
 func (e *Engine) sendWelcome(n member.Node) {
 	r := e.table.Record(n.Address)
 	if r == nil || r.Node != n {
-		r = &member.Record{Node: n, Accepted: e.views.Decided.Number + 1}
+		r = &memberstate.Record{Node: n, Accepted: e.views.Decided.Number + 1}
 	}
 	if p := e.peers.Find(n); p != nil {
 		p.Progress, p.WelcomedHere = gossiper.Progress{}, true

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -14,7 +15,7 @@ func TestRemovalWithUnknownCauseIsAccepted(t *testing.T) {
 	p := newPump(t, 7)
 	p.cluster("a", "b", "c")
 	in, c := p.get("b").Inspect(), p.get("c").self
-	wanted := &Delta{Records: []*member.Record{{Node: c, Accepted: 1, Wanted: 200}}}
+	wanted := &Delta{Records: []*memberstate.Record{{Node: c, Accepted: 1, Wanted: 200}}}
 	if err := p.get("b").Step(p.now, &Message{From: p.get("a").self, To: p.get("b").self, Identity: in.Identity, Body: wanted}); err != nil {
 		t.Fatal(err)
 	}

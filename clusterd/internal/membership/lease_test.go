@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -142,7 +143,7 @@ func TestLeaseIsGivenUp(t *testing.T) {
 	next := *v.Decided
 	next.Number++
 	next.Members = next.Members[:2] // without c
-	w := &Accept{Term: member.Term{Counter: 99, Leader: p.get("a").self}, Change: member.Diff(v.Decided, &next)}
+	w := &Accept{Term: memberstate.Term{Counter: 99, Leader: p.get("a").self}, Change: memberstate.Diff(v.Decided, &next)}
 	if err := c.Step(p.now, &Message{From: p.get("a").self, To: c.self, Identity: c.id, Body: w}); err != nil {
 		t.Fatal(err)
 	}
@@ -218,8 +219,8 @@ func TestHigherBallotReachesTheNextLeader(t *testing.T) {
 	p.cluster("a", "b", "c")
 	a := p.get("a")
 	p.crash("a")
-	rival{p, member.Term{Counter: 50, Leader: a.self}}.propose(a.views.Decided, []string{"b"})
-	rival{p, member.Term{Counter: 60, Leader: a.self}}.propose(a.views.Decided, []string{"c"})
+	rival{p, memberstate.Term{Counter: 50, Leader: a.self}}.propose(a.views.Decided, []string{"b"})
+	rival{p, memberstate.Term{Counter: 60, Leader: a.self}}.propose(a.views.Decided, []string{"c"})
 	p.wantUp(20*time.Second, "b", "c")
 }
 
@@ -317,7 +318,7 @@ func TestFenceCoversALargerView(t *testing.T) {
 			}
 			small := large
 			small.Number, small.Members = 3, large.Members[:1000]
-			small.Removed = []member.Tombstone{{Node: large.Members[1000].Node, View: 3, Cause: member.CauseDown}}
+			small.Removed = []memberstate.Tombstone{{Node: large.Members[1000].Node, View: 3, Cause: member.CauseDown}}
 			a.views.Learn(&small, p.now, time.Hour)
 			a.views.Activate(first.Number + active)
 			if got, lease := a.lease.FencingDelay(), leaseFor(&a.cfg.Timing, len(large.Members)); got < lease {

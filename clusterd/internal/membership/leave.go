@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -11,7 +12,7 @@ import (
 // Leaving, later Exiting, then removes it.
 func (e *Engine) leave() {
 	if !e.ownRecord().Own.Leaving {
-		e.updateOwnRecord(func(o *member.Own) { o.Leaving = true })
+		e.updateOwnRecord(func(o *memberstate.Own) { o.Leaving = true })
 	}
 }
 
@@ -22,7 +23,7 @@ func (e *Engine) markDrained() error {
 		return ErrNotLeaving
 	}
 	if !own.Own.Drained {
-		e.updateOwnRecord(func(o *member.Own) { o.Drained = true })
+		e.updateOwnRecord(func(o *memberstate.Own) { o.Drained = true })
 	}
 	return nil
 }

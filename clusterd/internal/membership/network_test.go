@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -29,9 +30,9 @@ type pump struct {
 
 	count map[string]int // messages by type
 
-	decided   map[uint64]*member.View // by number, for I2
-	upNo      map[member.Node]uint64  // for I6
-	removedIn map[member.Node]uint64  // by whom and in which view, for I5
+	decided   map[uint64]*memberstate.View // by number, for I2
+	upNo      map[member.Node]uint64       // for I6
+	removedIn map[member.Node]uint64       // by whom and in which view, for I5
 }
 
 // box is one engine with what it has told.
@@ -55,7 +56,7 @@ var epoch = time.UnixMilli(1_700_000_000_000)
 func newPump(t *testing.T, seed uint64) *pump {
 	return &pump{
 		t: t, now: epoch, count: map[string]int{}, rng: rand.New(rand.NewPCG(seed, 99)),
-		decided: map[uint64]*member.View{}, upNo: map[member.Node]uint64{}, removedIn: map[member.Node]uint64{},
+		decided: map[uint64]*memberstate.View{}, upNo: map[member.Node]uint64{}, removedIn: map[member.Node]uint64{},
 	}
 }
 
@@ -258,7 +259,7 @@ func (p *pump) check(b *box) {
 	if in.Identity != (member.Identity{Cluster: member.ClusterID{1}}) {
 		return
 	}
-	for _, v := range []*member.View{in.Decided, in.Active} {
+	for _, v := range []*memberstate.View{in.Decided, in.Active} {
 		if v == nil {
 			continue
 		}
@@ -278,7 +279,7 @@ func (p *pump) check(b *box) {
 	}
 }
 
-func (p *pump) checkNew(v *member.View) {
+func (p *pump) checkNew(v *memberstate.View) {
 	p.t.Helper()
 	if err := v.Validate(); err != nil {
 		p.t.Fatalf("an invalid view was decided: %v", err)

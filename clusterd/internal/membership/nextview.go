@@ -6,12 +6,13 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/proposal"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // nextView returns the next view, or nil when there is nothing to decide yet. Its
 // term is left to the caller.
-func (e *Engine) nextView(builder *proposal.Builder) *member.View {
+func (e *Engine) nextView(builder *proposal.Builder) *memberstate.View {
 	lost := e.dueForDowning()
 	if len(lost) == 0 && !e.changesPending() && !e.views.Prunable(e.now, e.cfg.Timing.Tombstones) {
 		builder.ResetBatch()
@@ -43,7 +44,7 @@ const addressReuseWindow = time.Minute
 // have no broken link to a member. It must have answered a heartbeat and have just been heard, so
 // that its vote does not cost the others their lease. If an incarnation at its address has just
 // failed, it must have answered for a while, except after a succession, which needs it at once.
-func (e *Engine) canBecomeUp(r *member.Record) bool {
+func (e *Engine) canBecomeUp(r *memberstate.Record) bool {
 	if !r.Own.Present {
 		return false
 	}

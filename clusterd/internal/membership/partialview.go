@@ -3,6 +3,7 @@ package membership
 import (
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -79,7 +80,7 @@ func (e *Engine) checkPageSender(from member.Node, id member.Identity, p *Page) 
 }
 
 // deliverAssembledView handles a completed view as if it had arrived in one message.
-func (e *Engine) deliverAssembledView(a *partialView, view *member.View) error {
+func (e *Engine) deliverAssembledView(a *partialView, view *memberstate.View) error {
 	var whole Body
 	switch p := &a.Newest; {
 	case e.id.IsZero() && p.Record != nil:

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/consensus"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
@@ -17,12 +18,12 @@ import (
 )
 
 // largeView is a view of n members and a third as many tombstones.
-func largeView(rng *rand.Rand, n int) *member.View {
-	v := &member.View{Number: uint64(n) + 5, NextUp: uint64(n) + 2, Open: true, Floor: 2}
+func largeView(rng *rand.Rand, n int) *memberstate.View {
+	v := &memberstate.View{Number: uint64(n) + 5, NextUp: uint64(n) + 2, Open: true, Floor: 2}
 	for i := range n + n/3 {
 		at := member.Node{Address: fmt.Sprintf("h%05d:1", i), UID: uint64(i) + 1}
 		if i%4 == 3 {
-			v.Removed = append(v.Removed, member.Tombstone{Node: at, View: 4, Cause: member.CauseLeft})
+			v.Removed = append(v.Removed, memberstate.Tombstone{Node: at, View: 4, Cause: member.CauseLeft})
 			continue
 		}
 		info := member.Info{Zone: fmt.Sprint("zone", i%3), Kinds: []string{"room"}}
@@ -31,7 +32,7 @@ func largeView(rng *rand.Rand, n int) *member.View {
 		}
 		v.Members = append(v.Members, member.Entry{Node: at, Status: member.Up, UpNumber: uint64(len(v.Members)) + 1, Info: info})
 	}
-	v.Term = member.Term{Counter: 3, Leader: v.Members[0].Node}
+	v.Term = memberstate.Term{Counter: 3, Leader: v.Members[0].Node}
 	return v
 }
 
@@ -59,7 +60,7 @@ func TestViewIsReassembledFromPages(t *testing.T) {
 		if err := e.Step(now, Expect{From: acceptor}); err != nil {
 			t.Fatal(err)
 		}
-		record := &member.Record{Node: self, Accepted: v.Number}
+		record := &memberstate.Record{Node: self, Accepted: v.Number}
 		begin := message.Pages(v, 0, 1000, consensus.PagesPerRequest)
 		for _, p := range begin {
 			p.Record = record
@@ -121,7 +122,7 @@ func TestNewerViewBeginsAnew(t *testing.T) {
 	from := old.Members[0].Node
 	must(Expect{From: from})
 	before, after := message.Pages(old, 0, 1000, 100), message.Pages(&next, 0, 1000, 100)
-	before[0].Record = &member.Record{Node: self, Accepted: 3}
+	before[0].Record = &memberstate.Record{Node: self, Accepted: 3}
 	page := func(p *Page) *Message { return &Message{From: from, To: self, Identity: id, Body: asReceived(p)} }
 	must(page(before[0]))
 	must(page(before[1]))
@@ -132,7 +133,7 @@ func TestNewerViewBeginsAnew(t *testing.T) {
 	if e.id != id || e.views.Decided.Number != next.Number {
 		t.Errorf("got a member of %v at %v, want one of view %d", e.id, e.views.Decided, next.Number)
 	}
-	if err := e.Step(epoch, page(&Page{Head: member.View{Number: 1}, Members: 1})); err == nil {
+	if err := e.Step(epoch, page(&Page{Head: memberstate.View{Number: 1}, Members: 1})); err == nil {
 		t.Error("a page of nothing was taken")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -129,7 +130,7 @@ func TestNoMoreNewcomersThanVoters(t *testing.T) {
 		flood.NextUp++
 	}
 	a := p.get("a").self
-	w := &Accept{Term: member.Term{Counter: 99, Leader: a}, Change: member.Diff(b.views.Decided, &flood)}
+	w := &Accept{Term: memberstate.Term{Counter: 99, Leader: a}, Change: memberstate.Diff(b.views.Decided, &flood)}
 	if err := b.Step(p.now, &Message{From: a, To: b.self, Identity: b.id, Body: w}); !errors.Is(err, ErrMalformed) {
 		t.Errorf("got %v for a view with nine newcomers after eight, want it refused", err)
 	}
@@ -359,7 +360,7 @@ func TestPrunedByAView(t *testing.T) {
 		t.Error("a late record brings the dead back")
 	}
 	b := p.get("b")
-	late := &Message{From: ghost.self, To: b.self, Identity: b.id, Body: &Delta{Records: []*member.Record{&old}}}
+	late := &Message{From: ghost.self, To: b.self, Identity: b.id, Body: &Delta{Records: []*memberstate.Record{&old}}}
 	if err := b.Step(p.now, late); !errors.Is(err, ErrStranger) {
 		t.Errorf("got %v for facts of the pruned, want %v", err, ErrStranger)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -20,15 +21,15 @@ type published struct {
 	standing       Standing
 	previous       eventState
 	changesEmitted uint64              // the value of changes at the last events
-	activatedViews []*member.View      // that became active since the last events
+	activatedViews []*memberstate.View // that became active since the last events
 	leaseHeld      bool                // the last lease event was LeaseBack
 	selfRemoved    *engine.SelfRemoved // waits to be emitted; nil = not removed, or already emitted
 }
 
 // eventState is the state that events are computed from, apart from the records.
 type eventState struct {
-	outline     engine.Snapshot // without members
-	view        *member.View    // the source of the members; number 0 = no events yet
+	outline     engine.Snapshot   // without members
+	view        *memberstate.View // the source of the members; number 0 = no events yet
 	unreachable []member.Node
 }
 
@@ -88,7 +89,7 @@ func (e *Engine) outline() engine.Snapshot {
 }
 
 // visibleView is the view whose members users are shown.
-func (e *Engine) visibleView() *member.View {
+func (e *Engine) visibleView() *memberstate.View {
 	if e.views.Active == nil || e.without(rules.V5Active) {
 		return e.views.Decided
 	}
@@ -110,7 +111,7 @@ func (e *Engine) members() []engine.Member {
 
 // member returns the Member for an address with this entry and this record, and whether there is
 // one. Either may be nil.
-func (a *eventState) member(m *member.Entry, r *member.Record) (engine.Member, bool) {
+func (a *eventState) member(m *member.Entry, r *memberstate.Record) (engine.Member, bool) {
 	switch {
 	case m != nil:
 		row := memberOf(m, a.unreachable)
@@ -139,7 +140,7 @@ func memberOf(m *member.Entry, unreachable []member.Node) engine.Member {
 }
 
 // listMembers returns the members of a view.
-func (e *Engine) listMembers(v *member.View) []engine.Member {
+func (e *Engine) listMembers(v *memberstate.View) []engine.Member {
 	list := make([]engine.Member, len(v.Members))
 	for i := range v.Members {
 		list[i] = memberOf(&v.Members[i], e.reachability.unreachable)
@@ -262,13 +263,13 @@ func (e *Engine) changedAddresses(was, is *eventState, former []recordChange) []
 
 // appendChangedEntries appends the addresses whose entries differ between two views; where there
 // was no view, all addresses.
-func (e *Engine) appendChangedEntries(list []string, was, is *member.View) []string {
+func (e *Engine) appendChangedEntries(list []string, was, is *memberstate.View) []string {
 	if was.Number == 0 {
 		for r := range e.table.Records() {
 			list = append(list, r.Address)
 		}
 	}
-	for o, m := range member.Beside(was, is) {
+	for o, m := range memberstate.Beside(was, is) {
 		switch {
 		case m == nil:
 			list = append(list, o.Address)
@@ -340,7 +341,7 @@ func (e *Engine) publishRemoval(m engine.Member) {
 func (e *Engine) Inspect() Inspection {
 	i := e.InspectViews()
 	i.Rows = e.table.Rows()
-	i.Records = slices.AppendSeq(make([]*member.Record, 0, e.table.Len()), e.table.Records())
+	i.Records = slices.AppendSeq(make([]*memberstate.Record, 0, e.table.Len()), e.table.Records())
 	return i
 }
 

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -65,7 +66,7 @@ func (e *Engine) forwardJoinerRecord(joiner member.Node) {
 // acceptUnknownJoiner believes an unknown sender that it was accepted into this cluster, if its
 // address is free and its UID is above all earlier ones. Any member would have forwarded the same
 // record.
-func (e *Engine) acceptUnknownJoiner(from member.Node, records []*member.Record) bool {
+func (e *Engine) acceptUnknownJoiner(from member.Node, records []*memberstate.Record) bool {
 	for _, r := range records {
 		if r.Node == from && r.Live() && r.Own.Present && e.checkJoiner(from) == nil && e.mergeRecord(r) {
 			e.forwardJoinerRecord(from)
@@ -77,7 +78,7 @@ func (e *Engine) acceptUnknownJoiner(from member.Node, records []*member.Record)
 
 // rejectExpiredJoiner tells an unknown sender to rejoin under a new UID, if it was accepted so long
 // ago that its tombstone may have been pruned.
-func (e *Engine) rejectExpiredJoiner(from member.Node, records []*member.Record) {
+func (e *Engine) rejectExpiredJoiner(from member.Node, records []*memberstate.Record) {
 	for _, r := range records {
 		if r.Node == from && !e.admissible(r) {
 			e.send(from, &Gone{View: e.views.Decided.Floor, Cause: member.CauseUnreachable})

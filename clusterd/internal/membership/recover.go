@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -36,7 +37,7 @@ func (e *Engine) newBranch(ended []member.Node) {
 
 // survivorView returns the view that follows the newest one acknowledged here, with no other
 // members than this node, which votes, and the reachable ones.
-func (e *Engine) survivorView() *member.View {
+func (e *Engine) survivorView() *memberstate.View {
 	former := e.views.Decided
 	v := *former
 	v.Number = e.views.Acked.Number + 1
@@ -51,9 +52,9 @@ func (e *Engine) survivorView() *member.View {
 			v.Members = append(v.Members, m)
 			continue
 		}
-		v.Removed = append(v.Removed, member.Tombstone{Node: m.Node, View: v.Number, Cause: max(member.CauseDown, e.roster().RemovalCause(m.Node))})
+		v.Removed = append(v.Removed, memberstate.Tombstone{Node: m.Node, View: v.Number, Cause: max(member.CauseDown, e.roster().RemovalCause(m.Node))})
 	}
-	slices.SortFunc(v.Removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
+	slices.SortFunc(v.Removed, func(a, b memberstate.Tombstone) int { return a.Node.Compare(b.Node) })
 	return &v
 }
 
@@ -66,7 +67,7 @@ func (e *Engine) survives(n member.Node) bool {
 
 // adoptBranch moves this member to another branch. What peers said of views of the former branch is
 // void.
-func (e *Engine) adoptBranch(id member.Identity, v *member.View) {
+func (e *Engine) adoptBranch(id member.Identity, v *memberstate.View) {
 	from := e.id
 	e.id = id
 	for _, p := range e.peers.All() {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -90,7 +91,7 @@ func TestRemovalIsLearntWithItsView(t *testing.T) {
 	p.until(time.Second, "c joining at b", func() bool { return b.table.Record(c.Address) != nil })
 	later := b.views.Decided.Number + 2
 	p.must("b", &Message{From: a.self, To: b.self, Identity: a.id, Body: &Delta{
-		View: later, Records: []*member.Record{{Node: c, Wanted: member.CauseDown, Removed: later}},
+		View: later, Records: []*memberstate.Record{{Node: c, Wanted: member.CauseDown, Removed: later}},
 	}})
 	p.wantUp(5*time.Second, "a", "b", "c")
 	for _, e := range told[engine.MemberChanged](b) {
@@ -107,7 +108,7 @@ func TestSuccessorWaitsForTheViewOfTheRemoval(t *testing.T) {
 	p.cluster("a", "b", "c")
 	a, old := p.get("a"), p.get("c").self
 	successor := member.Node{Address: old.Address, UID: old.UID + 1}
-	a.mergeRecord(&member.Record{Node: successor, Accepted: a.views.Decided.Number + 2})
+	a.mergeRecord(&memberstate.Record{Node: successor, Accepted: a.views.Decided.Number + 2})
 	if got := a.table.Record(old.Address).Node; got != old {
 		t.Errorf("got the record of %s, want that of %s", got, old)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/detector"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
-	"github.com/pando-go/pando/seedjoin/member"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 )
 
 // roster returns the members and joiners that this node knows.
@@ -13,9 +13,9 @@ func (e *Engine) roster() roster.Roster { return roster.Roster{View: e.views.Dec
 
 // rosterCache is what was last derived from the roster.
 type rosterCache struct {
-	view           *member.View // the decided view that the peer table was built from; nil = it must be rebuilt
-	changesApplied int          // how many of published.recordChanges the peer table has applied
-	changesPending bool         // see Engine.changesPending
+	view           *memberstate.View // the decided view that the peer table was built from; nil = it must be rebuilt
+	changesApplied int               // how many of published.recordChanges the peer table has applied
+	changesPending bool              // see Engine.changesPending
 }
 
 // changesPending reports whether a node is joining or leaving, or a view has something else to
@@ -29,8 +29,8 @@ func (e *Engine) changesPending() bool {
 
 // recordChange is a change of a record since the last events.
 type recordChange struct {
-	old     *member.Record // nil = there was none
-	current *member.Record
+	old     *memberstate.Record // nil = there was none
+	current *memberstate.Record
 }
 
 // refreshPeers brings the peer table up to date after each change of the view or the facts. A new

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/consensus"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/proposal"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -23,25 +24,25 @@ func (e *Engine) newConsensus() *consensus.Consensus {
 // consensusNode is the engine as a [consensus.Node].
 type consensusNode struct{ e *Engine }
 
-func (n consensusNode) Identity() member.Identity                 { return n.e.id }
-func (n consensusNode) Leader() member.Node                       { return n.e.reachability.leader }
-func (n consensusNode) Reachable(m member.Node) bool              { return n.e.reachability.reachable(m) }
-func (n consensusNode) Unreliable(m member.Node) bool             { return n.e.isUnreliable(m) }
-func (n consensusNode) Removed() bool                             { return n.e.removed }
-func (n consensusNode) NextView(d *proposal.Builder) *member.View { return n.e.nextView(d) }
-func (n consensusNode) Send(to member.Node, b Body)               { n.e.send(to, b) }
-func (n consensusNode) SendHeartbeatReply(to member.Node)         { n.e.sendHeartbeatReply(to) }
-func (n consensusNode) CatchUpFrom(m member.Node)                 { n.e.gossiper.CompareWith(m) }
-func (n consensusNode) Acknowledged()                             { n.e.viewsChanged() }
-func (n consensusNode) Terminate(cause member.Cause)              { n.e.terminate(cause) }
+func (n consensusNode) Identity() member.Identity                      { return n.e.id }
+func (n consensusNode) Leader() member.Node                            { return n.e.reachability.leader }
+func (n consensusNode) Reachable(m member.Node) bool                   { return n.e.reachability.reachable(m) }
+func (n consensusNode) Unreliable(m member.Node) bool                  { return n.e.isUnreliable(m) }
+func (n consensusNode) Removed() bool                                  { return n.e.removed }
+func (n consensusNode) NextView(d *proposal.Builder) *memberstate.View { return n.e.nextView(d) }
+func (n consensusNode) Send(to member.Node, b Body)                    { n.e.send(to, b) }
+func (n consensusNode) SendHeartbeatReply(to member.Node)              { n.e.sendHeartbeatReply(to) }
+func (n consensusNode) CatchUpFrom(m member.Node)                      { n.e.gossiper.CompareWith(m) }
+func (n consensusNode) Acknowledged()                                  { n.e.viewsChanged() }
+func (n consensusNode) Terminate(cause member.Cause)                   { n.e.terminate(cause) }
 
-func (n consensusNode) Decided(v *member.View) {
+func (n consensusNode) Decided(v *memberstate.View) {
 	n.e.applyTombstones(v)
 	n.e.viewsChanged()
 	n.e.terminateIfRemoved(v)
 }
 
-func (n consensusNode) Activated(v *member.View) {
+func (n consensusNode) Activated(v *memberstate.View) {
 	n.e.viewsChanged()
 	if v.Open {
 		n.e.published.activatedViews = append(n.e.published.activatedViews, v)
@@ -61,10 +62,10 @@ func (e *Engine) viewsChanged() {
 
 // applyTombstones makes the tombstones of a decided view facts, and forgets those that
 // its low watermark has pruned.
-func (e *Engine) applyTombstones(v *member.View) {
+func (e *Engine) applyTombstones(v *memberstate.View) {
 	for _, t := range v.Removed {
 		if t.View > e.tombstonesApplied {
-			e.mergeRecord(&member.Record{Node: t.Node, Wanted: t.Cause, Removed: t.View})
+			e.mergeRecord(&memberstate.Record{Node: t.Node, Wanted: t.Cause, Removed: t.View})
 		}
 	}
 	e.tombstonesApplied = v.Number
@@ -87,7 +88,7 @@ func (e *Engine) applyTombstones(v *member.View) {
 }
 
 // terminateIfRemoved ends this incarnation when a decided view has removed it.
-func (e *Engine) terminateIfRemoved(v *member.View) {
+func (e *Engine) terminateIfRemoved(v *memberstate.View) {
 	if v.Find(e.self) != nil {
 		e.wasMember = true
 		return
@@ -97,7 +98,7 @@ func (e *Engine) terminateIfRemoved(v *member.View) {
 	}
 }
 
-func (e *Engine) removalCause(v *member.View) member.Cause {
+func (e *Engine) removalCause(v *memberstate.View) member.Cause {
 	if t := v.Tombstone(e.self.Address); t != nil && t.UID == e.self.UID {
 		return t.Cause
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -32,9 +33,9 @@ func TestVoterKeepsItsPromise(t *testing.T) {
 		t.Fatalf("%T: no answer", body)
 		return nil
 	}
-	low, high := member.Term{Counter: 8, Leader: a}, member.Term{Counter: 9, Leader: b}
+	low, high := memberstate.Term{Counter: 8, Leader: a}, memberstate.Term{Counter: 9, Leader: b}
 
-	if got, ok := answer(a, &Accept{Term: low, Change: member.Diff(base, &next)}).(*Ack); !ok || got.Number != next.Number {
+	if got, ok := answer(a, &Accept{Term: low, Change: memberstate.Diff(base, &next)}).(*Ack); !ok || got.Number != next.Number {
 		t.Fatalf("got %v, want the first broadcast acknowledged", got)
 	}
 	got, ok := answer(b, &Prepare{Term: high, Base: base.Number}).(*Promise)
@@ -43,7 +44,7 @@ func TestVoterKeepsItsPromise(t *testing.T) {
 	}
 	other := next
 	other.Open = !other.Open
-	if got, ok := answer(a, &Accept{Term: low, Change: member.Diff(base, &other)}).(*Refusal); !ok || got.Highest != high {
+	if got, ok := answer(a, &Accept{Term: low, Change: memberstate.Diff(base, &other)}).(*Refusal); !ok || got.Highest != high {
 		t.Errorf("got %+v, want the lower broadcast refused for %v", got, high)
 	}
 	if got, ok := answer(a, &Prepare{Term: low, Base: base.Number}).(*Refusal); !ok || got.Highest != high {
@@ -89,13 +90,13 @@ func TestLeaderForgetsAViewThatWasDecidedAgainst(t *testing.T) {
 		t.Fatalf("got view %d acknowledged, want a proposal in flight", mine.Number)
 	}
 	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Refusal{
-		Term: a.consensus.Inspect().Ballot.Term, Highest: member.Term{Counter: a.consensus.Inspect().Ballot.Term.Counter + 1, Leader: p.get("b").self},
+		Term: a.consensus.Inspect().Ballot.Term, Highest: memberstate.Term{Counter: a.consensus.Inspect().Ballot.Term.Counter + 1, Leader: p.get("b").self},
 	}})
 	if a.consensus.Inspect().Ballot.Unfinished() != mine {
 		t.Fatalf("got %v to be finished, want the view of its own", a.consensus.Inspect().Ballot.Unfinished())
 	}
 	other := *mine
-	other.Term = member.Term{Counter: 50, Leader: p.get("b").self}
+	other.Term = memberstate.Term{Counter: 50, Leader: p.get("b").self}
 	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Commit{View: &other}})
 	p.must("a", &Message{From: p.get("b").self, To: a.self, Identity: a.id, Body: &Promise{Term: a.consensus.Inspect().Ballot.Term, Base: mine.Number - 1}})
 	if in := a.Inspect(); in.Decided != &other || in.Acked != &other {
@@ -114,14 +115,14 @@ func TestRemovedByAViewOfAnUnknownBase(t *testing.T) {
 	last := missed
 	last.Number++
 	last.Members = slices.DeleteFunc(slices.Clone(missed.Members), func(m member.Entry) bool { return m.Node == b.self })
-	last.Removed = []member.Tombstone{{Node: b.self, View: last.Number, Cause: member.CauseLeft}}
+	last.Removed = []memberstate.Tombstone{{Node: b.self, View: last.Number, Cause: member.CauseLeft}}
 	p.drop = func(m *Message) bool {
 		if _, asks := m.Body.(*Lack); asks {
 			t.Error("b asks for a view that it needs no more")
 		}
 		return true
 	}
-	p.must("b", &Message{From: a.self, To: b.self, Identity: b.id, Body: &Commit{Change: member.Diff(&missed, &last)}})
+	p.must("b", &Message{From: a.self, To: b.self, Identity: b.id, Body: &Commit{Change: memberstate.Diff(&missed, &last)}})
 	if !b.removed {
 		t.Error("b does not know that it was removed")
 	}
@@ -130,22 +131,22 @@ func TestRemovedByAViewOfAnUnknownBase(t *testing.T) {
 // rival is a leader that a test plays. It has views decided behind the back of the real one.
 type rival struct {
 	*pump
-	term member.Term
+	term memberstate.Term
 }
 
 // propose has some voters acknowledge the view after base, which removes some members.
-func (r rival) propose(base *member.View, voters []string, removed ...string) *member.View {
+func (r rival) propose(base *memberstate.View, voters []string, removed ...string) *memberstate.View {
 	r.t.Helper()
 	v := *base
 	v.Number, v.Term = base.Number+1, r.term
 	for _, name := range removed {
 		n := r.get(name).self
 		v.Members = slices.DeleteFunc(slices.Clone(v.Members), func(m member.Entry) bool { return m.Node == n })
-		v.Removed = append(v.Removed, member.Tombstone{Node: n, View: v.Number, Cause: member.CauseDown})
+		v.Removed = append(v.Removed, memberstate.Tombstone{Node: n, View: v.Number, Cause: member.CauseDown})
 	}
 	for _, name := range voters {
 		b := r.get(name)
-		r.must(name, &Message{From: r.term.Leader, To: b.self, Identity: b.id, Body: &Accept{Term: r.term, Change: member.Diff(base, &v)}})
+		r.must(name, &Message{From: r.term.Leader, To: b.self, Identity: b.id, Body: &Accept{Term: r.term, Change: memberstate.Diff(base, &v)}})
 	}
 	r.decided[v.Number] = &v // the pump fails the test on any other content
 	return &v
@@ -167,7 +168,7 @@ func TestPromiseOfAVoterThatIsAhead(t *testing.T) {
 	p := newPump(t, 4)
 	p.cluster("a", "b", "c")
 	p.run(time.Second)
-	a, b := p.get("a"), rival{p, member.Term{Counter: 50, Leader: p.get("b").self}}
+	a, b := p.get("a"), rival{p, memberstate.Term{Counter: 50, Leader: p.get("b").self}}
 	p.crash("b")
 	first := b.propose(a.views.Decided, []string{"c"})
 	second := b.propose(first, []string{"c"})
@@ -188,7 +189,7 @@ func TestAckOfAVoterThatIsAhead(t *testing.T) {
 		p := newPump(t, seed)
 		p.cluster("a", "b", "c", "d", "e")
 		p.run(time.Second)
-		a, d := p.get("a"), rival{p, member.Term{Counter: 50, Leader: p.get("d").self}}
+		a, d := p.get("a"), rival{p, memberstate.Term{Counter: 50, Leader: p.get("d").self}}
 		p.crash("d")
 		base := a.views.Decided
 		first := d.propose(base, []string{"c", "e"}, "b", "e")
@@ -224,11 +225,11 @@ func TestRelayKeepsItsSumAfterALatePrepare(t *testing.T) {
 	tell := func(from member.Node, body Body) {
 		p.must("c", &Message{From: from, To: c.self, Identity: c.id, Body: body})
 	}
-	term := member.Term{Counter: 9, Leader: a}
+	term := memberstate.Term{Counter: 9, Leader: a}
 	prepare := &Prepare{Term: term, Base: base.Number, Leg: Leg{Ticket: 7, Share: []member.Node{b}}}
 	tell(a, prepare)
 	tell(b, &Promise{
-		Term: term, Base: base.Number, Acked: member.Diff(base, &next), Ballot: member.Term{Counter: 8, Leader: b},
+		Term: term, Base: base.Number, Acked: memberstate.Diff(base, &next), Ballot: memberstate.Term{Counter: 8, Leader: b},
 		Tally: Tally{Ticket: sent.(*Prepare).Ticket, Report: gossip.Final},
 	})
 	tell(a, &Prepare{Term: term, Base: base.Number - 1})
@@ -244,10 +245,10 @@ func TestPendingViewBindsToItsBallot(t *testing.T) {
 	p := newPump(t, 6)
 	p.cluster("a", "b", "c")
 	c := p.get("c")
-	early, late := rival{p, member.Term{Counter: 50, Leader: p.get("a").self}}, rival{p, member.Term{Counter: 60, Leader: p.get("b").self}}
+	early, late := rival{p, memberstate.Term{Counter: 50, Leader: p.get("a").self}}, rival{p, memberstate.Term{Counter: 60, Leader: p.get("b").self}}
 	base := c.views.Decided
 	want := late.propose(base, nil, "a")
-	p.must("c", &Message{From: late.term.Leader, To: c.self, Identity: c.id, Body: &Pending{Ballot: late.term, Change: member.Diff(base, want)}})
+	p.must("c", &Message{From: late.term.Leader, To: c.self, Identity: c.id, Body: &Pending{Ballot: late.term, Change: memberstate.Diff(base, want)}})
 	early.propose(base, []string{"c"}, "b")
 	if got := c.views.Acked.Term; got != want.Term {
 		t.Errorf("got the view of term %v, want that of %v", got, want.Term)

@@ -1,6 +1,6 @@
 package membership
 
-import "github.com/pando-go/pando/seedjoin/member"
+import "github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 
 // markWeaklyUp marks joiners that could become Up but have waited long for a view. Either an
 // unreachable member keeps the last view from becoming active, or this side of a partition has no
@@ -12,7 +12,7 @@ func (e *Engine) markWeaklyUp() {
 		e.now.Sub(e.consensus.ChangedAt()) < delay {
 		return
 	}
-	var waiting []*member.Record
+	var waiting []*memberstate.Record
 	for r := range e.table.Records() {
 		if e.roster().Joining(r) && r.Wanted == 0 && !r.Own.Leaving && e.canBecomeUp(r) && e.now.Sub(e.peers.Find(r.Node).Since) >= delay {
 			waiting = append(waiting, r)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -14,7 +15,7 @@ const MaxFacts = 64 << 10
 
 // Facts is a part of a table, or news.
 type Facts struct {
-	Records []*member.Record
+	Records []*memberstate.Record
 	Rows    []*reach.Row
 }
 
@@ -30,7 +31,7 @@ func (f *Facts) add(news Facts) {
 // joiner's own record replaces that of its acceptance.
 func (f *Facts) compact() Facts {
 	return Facts{
-		Records: lastOfEach(f.Records, func(r *member.Record) string { return r.Address }),
+		Records: lastOfEach(f.Records, func(r *memberstate.Record) string { return r.Address }),
 		Rows:    lastOfEach(f.Rows, func(r *reach.Row) string { return r.Observer.Address }),
 	}
 }
@@ -169,7 +170,7 @@ func (c *collector) facts(f Facts) {
 	}
 }
 
-func (c *collector) record(r *member.Record) {
+func (c *collector) record(r *memberstate.Record) {
 	if r != nil {
 		part := c.part(r.Size())
 		part.Records = append(part.Records, r)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -16,7 +17,7 @@ type fact interface {
 }
 
 type (
-	record struct{ *member.Record }
+	record struct{ *memberstate.Record }
 	row    struct{ *reach.Row }
 )
 

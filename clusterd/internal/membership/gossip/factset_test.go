@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestFactSet checks against a map, which is sorted each time: facts come one by
@@ -19,7 +19,7 @@ func TestFactSet(t *testing.T) {
 		var s factSet[record]
 		twin := map[string]record{}
 		put := func(i int) {
-			f := record{&member.Record{Node: node(i)}}
+			f := record{&memberstate.Record{Node: node(i)}}
 			putFact(&s, f)
 			twin[f.address()] = f
 		}

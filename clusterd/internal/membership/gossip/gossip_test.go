@@ -6,6 +6,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -14,10 +15,10 @@ func node(i int) member.Node {
 	return member.Node{Address: fmt.Sprintf("h:%d", i), UID: uint64(i)}
 }
 
-func randomRecord(r *rand.Rand, addresses int) *member.Record {
+func randomRecord(r *rand.Rand, addresses int) *memberstate.Record {
 	n := node(1 + r.IntN(addresses))
 	n.UID = 1 + r.Uint64N(2)
-	rec := &member.Record{Node: n, Own: member.Own{Version: r.Uint64N(4), Present: r.IntN(2) == 0}}
+	rec := &memberstate.Record{Node: n, Own: memberstate.Own{Version: r.Uint64N(4), Present: r.IntN(2) == 0}}
 	rec.Own.Info.Zone = fmt.Sprint(rec.Own.Version)
 	if r.IntN(5) == 0 {
 		rec.Removed = 1
@@ -125,7 +126,7 @@ func apply(t *Table, parts []Facts) (count int) {
 func TestPartsHaveALimit(t *testing.T) {
 	var table, copied Table
 	for i := range 300 {
-		rec := &member.Record{Node: node(i + 1)}
+		rec := &memberstate.Record{Node: node(i + 1)}
 		rec.Own.Info.Zone = fmt.Sprintf("%01000d", i)
 		table.MergeRecord(rec)
 	}
@@ -149,7 +150,7 @@ func TestPartsHaveALimit(t *testing.T) {
 
 func TestSince(t *testing.T) {
 	var table Table
-	table.MergeRecord(&member.Record{Node: node(1)})
+	table.MergeRecord(&memberstate.Record{Node: node(1)})
 	seq := table.Seq()
 	table.MergeRow(&reach.Row{Observer: node(1), Version: 1})
 	table.MergeRow(&reach.Row{Observer: node(1), Version: 2})
@@ -158,7 +159,7 @@ func TestSince(t *testing.T) {
 	}
 	for i := range 2 * maxChanges {
 		table.MergeRow(&reach.Row{Observer: node(2), Version: uint64(i) + 1})
-		table.MergeRecord(&member.Record{Node: node(i + 10)})
+		table.MergeRecord(&memberstate.Record{Node: node(i + 10)})
 	}
 	if got := apply(&Table{}, table.Since(seq)); got == 0 || got > maxChanges {
 		t.Errorf("got %d facts of a long time, want the latest, at most %d", got, maxChanges)
@@ -174,10 +175,10 @@ func TestOneDifferenceCostsLittle(t *testing.T) {
 	for _, n := range []int{100, 1000, 10_000} {
 		var a, b Table
 		for i := range n {
-			a.MergeRecord(&member.Record{Node: node(i + 1)})
-			b.MergeRecord(&member.Record{Node: node(i + 1)})
+			a.MergeRecord(&memberstate.Record{Node: node(i + 1)})
+			b.MergeRecord(&memberstate.Record{Node: node(i + 1)})
 		}
-		a.MergeRecord(&member.Record{Node: node(7), Wanted: member.CauseDown})
+		a.MergeRecord(&memberstate.Record{Node: node(7), Wanted: member.CauseDown})
 		hashes := 0
 		for _, ask := range a.Inquire(b.BucketDigests()) {
 			hashes += len(ask.Have)
@@ -196,7 +197,7 @@ func TestOneDifferenceCostsLittle(t *testing.T) {
 func TestMergesInAnyOrder(t *testing.T) {
 	for seed := range uint64(200) {
 		r := rand.New(rand.NewPCG(seed, 2))
-		var records []*member.Record
+		var records []*memberstate.Record
 		var rows []*reach.Row
 		for range 30 {
 			records = append(records, randomRecord(r, 4))

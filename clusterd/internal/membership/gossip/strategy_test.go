@@ -8,6 +8,7 @@ import (
 	"time"
 
 	gossipkind "github.com/pando-go/pando/clusterd/engine/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -160,15 +161,15 @@ func TestRumourTellsOfEachMemberOnce(t *testing.T) {
 	all, r, now := nodes(3), rand.New(rand.NewPCG(1, 1)), time.Unix(0, 0)
 	s := New(Config{Self: all[0]})
 	s.Aim(func() []member.Node { return all })
-	record := func(i int, version uint64) *member.Record {
-		return &member.Record{Node: node(i), Own: member.Own{Version: version}}
+	record := func(i int, version uint64) *memberstate.Record {
+		return &memberstate.Record{Node: node(i), Own: memberstate.Own{Version: version}}
 	}
 	accepted, said, other := record(1, 0), record(1, 1), record(2, 0)
 	row := &reach.Row{Observer: all[0], Version: 2}
-	s.Changed(now, 7, Facts{Records: []*member.Record{accepted, other}, Rows: []*reach.Row{{Observer: all[0], Version: 1}}})
-	s.Changed(now, 8, Facts{Records: []*member.Record{said}, Rows: []*reach.Row{row}})
+	s.Changed(now, 7, Facts{Records: []*memberstate.Record{accepted, other}, Rows: []*reach.Row{{Observer: all[0], Version: 1}}})
+	s.Changed(now, 8, Facts{Records: []*memberstate.Record{said}, Rows: []*reach.Row{row}})
 	for _, l := range s.Next(now, r) {
-		if got, want := l.News.Records, []*member.Record{said, other}; !slices.Equal(got, want) {
+		if got, want := l.News.Records, []*memberstate.Record{said, other}; !slices.Equal(got, want) {
 			t.Errorf("got records %v, want %v", got, want)
 		}
 		if got, want := l.News.Rows, []*reach.Row{row}; !slices.Equal(got, want) {

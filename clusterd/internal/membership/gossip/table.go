@@ -3,8 +3,8 @@ package gossip
 import (
 	"iter"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Buckets is the number of hash buckets that are compared when two digests differ. One difference
@@ -27,7 +27,7 @@ type Table struct {
 }
 
 // Record returns the record of an address, or nil.
-func (t *Table) Record(address string) *member.Record { return getFact(t.records, address).Record }
+func (t *Table) Record(address string) *memberstate.Record { return getFact(t.records, address).Record }
 
 // Row returns the row of the observer at an address, or nil.
 func (t *Table) Row(address string) *reach.Row { return getFact(t.rows, address).Row }
@@ -36,12 +36,12 @@ func (t *Table) Row(address string) *reach.Row { return getFact(t.rows, address)
 func (t *Table) Len() int { return len(t.records) }
 
 // RecordAt returns the i-th record, in the order of the addresses.
-func (t *Table) RecordAt(i int) *member.Record { return t.records[i].Record }
+func (t *Table) RecordAt(i int) *memberstate.Record { return t.records[i].Record }
 
 // Records yields all records, sorted by address. The table must not be changed
 // meanwhile.
-func (t *Table) Records() iter.Seq[*member.Record] {
-	return func(yield func(*member.Record) bool) {
+func (t *Table) Records() iter.Seq[*memberstate.Record] {
+	return func(yield func(*memberstate.Record) bool) {
 		for _, r := range t.records {
 			if !yield(r.Record) {
 				return
@@ -74,11 +74,11 @@ func (t *Table) Seq() uint64 { return t.log.seq }
 
 // MergeRecord merges a record into the table. It returns the previous record of that address, or
 // nil, and the current one. They differ if the table changed.
-func (t *Table) MergeRecord(r *member.Record) (old, now *member.Record) {
+func (t *Table) MergeRecord(r *memberstate.Record) (old, now *memberstate.Record) {
 	former := uint64(0)
 	old = t.Record(r.Address)
 	if old != nil {
-		r = member.Merge(old, r)
+		r = memberstate.Merge(old, r)
 		if r == old {
 			return old, old
 		}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -30,7 +31,7 @@ type Heartbeat struct {
 
 	// Ballot is the term under which the sender acknowledged View. It is zero once that view
 	// is known to be decided.
-	Ballot member.Term
+	Ballot memberstate.Term
 }
 
 // Digest summarizes the sender's facts and views for a peer that seems to differ. Buckets is set in
@@ -51,12 +52,12 @@ type Request struct {
 
 // Delta carries facts.
 type Delta struct {
-	Facts   uint64           // digest of all the sender's facts
-	View    uint64           // as in Digest
-	Active  uint64           // as in Digest
-	Records []*member.Record // what changed
-	Rows    []*reach.Row     // what changed
-	Note    gossip.Note      // of the sender's strategy; zero = none
+	Facts   uint64                // digest of all the sender's facts
+	View    uint64                // as in Digest
+	Active  uint64                // as in Digest
+	Records []*memberstate.Record // what changed
+	Rows    []*reach.Row          // what changed
+	Note    gossip.Note           // of the sender's strategy; zero = none
 }
 
 // Aside is a gossip acknowledgement: an answer or a report that carries no facts.
@@ -68,10 +69,10 @@ type Aside struct {
 // deltas. A view that does not fit into a message comes in pages instead, and
 // the receiver asks for the facts.
 type Welcome struct {
-	View   *member.View   // the newest decided view
-	Active uint64         // number of the newest active view
-	Record *member.Record // of the receiver
-	Ages   *Ages          // nil = none
+	View   *memberstate.View   // the newest decided view
+	Active uint64              // number of the newest active view
+	Record *memberstate.Record // of the receiver
+	Ages   *Ages               // nil = none
 }
 
 // Ages gives a joiner the ages of earlier views, and so of their tombstones. Otherwise a cluster
@@ -103,33 +104,33 @@ type Tally struct {
 // Prepare asks the voters of a decided view to promise that they acknowledge
 // no lower term, and for the newest view that they acknowledged.
 type Prepare struct {
-	Term member.Term // drawn by the leader
-	Base uint64      // number of the decided view whose voters are asked
+	Term memberstate.Term // drawn by the leader
+	Base uint64           // number of the decided view whose voters are asked
 	Leg
 }
 
 // Promise answers a Prepare for the sender and its subtree, except the nodes in Missing.
 type Promise struct {
-	Term   member.Term   // the one that is promised
-	Base   uint64        // as asked
-	Newer  uint64        // number of the newest view that one of them knows decided, if newer than Base; else 0
-	Acked  *member.Patch // the view after Base acknowledged under the highest term; nil = none
-	Ballot member.Term   // under which it was acknowledged; zero without
+	Term   memberstate.Term   // the one that is promised
+	Base   uint64             // as asked
+	Newer  uint64             // number of the newest view that one of them knows decided, if newer than Base; else 0
+	Acked  *memberstate.Patch // the view after Base acknowledged under the highest term; nil = none
+	Ballot memberstate.Term   // under which it was acknowledged; zero without
 	Tally
 }
 
 // Accept proposes a view, as the difference to the decided view before it.
 type Accept struct {
-	Term   member.Term   // of the proposing leader; that of the view may be older
-	Change *member.Patch // from the decided view to the proposal
+	Term   memberstate.Term   // of the proposing leader; that of the view may be older
+	Change *memberstate.Patch // from the decided view to the proposal
 	Leg
 }
 
 // Ack answers an Accept for the sender and its subtree, except the nodes in Missing. They have
 // accepted the view and no longer answer the members that it removes.
 type Ack struct {
-	Term   member.Term // of the broadcast
-	Number uint64      // of the view
+	Term   memberstate.Term // of the broadcast
+	Number uint64           // of the view
 	// Quiet means that none of them has answered a removed member for at least T_w. So no lease of
 	// such a member depends on them (rule V4).
 	Quiet bool
@@ -138,40 +139,40 @@ type Ack struct {
 
 // Known acknowledges a Commit that came down a tree.
 type Known struct {
-	Term   member.Term // of the view
-	Number uint64      // of the view
+	Term   memberstate.Term // of the view
+	Number uint64           // of the view
 	Tally
 }
 
 // Lack requests a whole decided view, because the sender lacks the base of a patch. It also
 // requests the remaining pages of a view.
 type Lack struct {
-	Number uint64      // of the view that is lacking, or of one before it
-	Term   member.Term // of the view of which a part is there; zero = none is
-	First  uint32      // place of the first entry that is lacking: see Page
+	Number uint64           // of the view that is lacking, or of one before it
+	Term   memberstate.Term // of the view of which a part is there; zero = none is
+	First  uint32           // place of the first entry that is lacking: see Page
 }
 
 // Refusal answers a broadcast of a term lower than promised.
 type Refusal struct {
-	Term    member.Term // the one that was refused
-	Highest member.Term // the one that is promised
+	Term    memberstate.Term // the one that was refused
+	Highest memberstate.Term // the one that is promised
 }
 
 // Commit tells that a view is decided: in full, or as the difference to the one
 // before it.
 type Commit struct {
-	View   *member.View  // nil where there is a Change
-	Change *member.Patch // nil where there is a View
-	Active uint64        // number of the newest active view
-	Leg                  // has no ticket if the commit was sent directly
+	View   *memberstate.View  // nil where there is a Change
+	Change *memberstate.Patch // nil where there is a View
+	Active uint64             // number of the newest active view
+	Leg                       // has no ticket if the commit was sent directly
 }
 
 // Pending sends a voter without a lease an acknowledged view that is not known to be decided. Its
 // proposer may be gone. Nodes that know the view support no node that does not, so that voter could
 // never lead.
 type Pending struct {
-	Ballot member.Term   // under which the sender acknowledged the view
-	Change *member.Patch // from the decided view before it, which the receiver knows
+	Ballot memberstate.Term   // under which the sender acknowledged the view
+	Change *memberstate.Patch // from the decided view before it, which the receiver knows
 }
 
 // Poll asks the receiver which of some nodes know a view. The sender cannot hear them, and one bad
@@ -221,6 +222,6 @@ type Ended struct {
 // Recovered moves the receiver, whose cluster has lost its quorum, to the branch that a recovery
 // created. The message's Identity is that of the new branch.
 type Recovered struct {
-	From member.Identity // the identity before
-	View *member.View    // a decided view of the branch, normally its first
+	From member.Identity   // the identity before
+	View *memberstate.View // a decided view of the branch, normally its first
 }

@@ -3,27 +3,28 @@ package message
 import (
 	"fmt"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Page is a part of a view. Entries are numbered consecutively, members before tombstones.
 type Page struct {
-	Head    member.View        // the view without members and tombstones
-	Members uint32             // how many the view has
-	Buried  uint32             // tombstones: how many the view has
-	First   uint32             // place of the first entry here, members before tombstones
-	Entries []member.Entry     // from First on, as far as there are members
-	Removed []member.Tombstone // after these
-	Last    bool               // of a burst: the receiver is to ask for more
-	Active  uint64             // number of the newest active view
+	Head    memberstate.View        // the view without members and tombstones
+	Members uint32                  // how many the view has
+	Buried  uint32                  // tombstones: how many the view has
+	First   uint32                  // place of the first entry here, members before tombstones
+	Entries []member.Entry          // from First on, as far as there are members
+	Removed []memberstate.Tombstone // after these
+	Last    bool                    // of a burst: the receiver is to ask for more
+	Active  uint64                  // number of the newest active view
 
-	Record *member.Record  // of the receiver, which becomes a member by the view; nil = it is one
-	Ages   *Ages           // with Record, as in a Welcome
-	From   member.Identity // of the receiver before a recovery; zero = there was none
+	Record *memberstate.Record // of the receiver, which becomes a member by the view; nil = it is one
+	Ages   *Ages               // with Record, as in a Welcome
+	From   member.Identity     // of the receiver before a recovery; zero = there was none
 
 	// The view that the page is a part of. A receiver in the same process (there are thousands in
 	// the simulator) need not build a copy. Never on the wire.
-	whole *member.View
+	whole *memberstate.View
 }
 
 // size is how many entries the view has.
@@ -31,7 +32,7 @@ func (p *Page) size() int { return int(p.Members) + int(p.Buried) }
 
 // Pages splits a view, from entry first on, into at most maxPages pages of about limit bytes. A
 // view that fits into one message gives one page.
-func Pages(v *member.View, first, limit, maxPages int) (list []*Page) {
+func Pages(v *memberstate.View, first, limit, maxPages int) (list []*Page) {
 	size := len(v.Members) + len(v.Removed)
 	for at := first; at < size && len(list) < maxPages; {
 		p := &Page{Head: *v, Members: uint32(len(v.Members)), Buried: uint32(len(v.Removed)), First: uint32(at), whole: v}
@@ -52,7 +53,7 @@ func Pages(v *member.View, first, limit, maxPages int) (list []*Page) {
 }
 
 // entrySize is about how many bytes an entry of a view has in a message.
-func entrySize(v *member.View, at int) int {
+func entrySize(v *memberstate.View, at int) int {
 	const fixed = 32 // numbers, and the heads of fields
 	if at >= len(v.Members) {
 		return fixed + len(v.Removed[at-len(v.Members)].Address)

@@ -4,16 +4,16 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/pando-go/pando/seedjoin/member"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 )
 
 // PartialView assembles a view from its pages.
 type PartialView struct {
-	View   member.View // what is there of it, from the beginning
-	Newest Page        // for what it says beside its entries
+	View   memberstate.View // what is there of it, from the beginning
+	Newest Page             // for what it says beside its entries
 
 	counts [2]uint32 // of the view: members and tombstones
-	whole  *member.View
+	whole  *memberstate.View
 }
 
 // Have returns how many entries are there.
@@ -51,7 +51,7 @@ func (a *PartialView) Take(p *Page) (added bool, err error) {
 }
 
 // Complete returns the view once all of it is there, else nil.
-func (a *PartialView) Complete() *member.View {
+func (a *PartialView) Complete() *memberstate.View {
 	switch {
 	case a.Have() < a.Newest.size():
 		return nil

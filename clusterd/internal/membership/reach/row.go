@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -25,16 +26,16 @@ type Row struct {
 	size   int
 }
 
-// Hash returns a hash of the row, never 0, as [member.Record.Hash] does.
+// Hash returns a hash of the row, never 0, as [memberstate.Record.Hash] does.
 func (r *Row) Hash() uint64 {
 	if r.hashed != r {
 		r.hashed = r
-		r.hash, r.size = member.Sum('r', r)
+		r.hash, r.size = memberstate.Sum('r', r)
 	}
 	return r.hash
 }
 
-// Size returns how many bytes the row has, as [member.Record.Size] does.
+// Size returns how many bytes the row has, as [memberstate.Record.Size] does.
 func (r *Row) Size() int {
 	r.Hash()
 	return r.size

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -168,7 +169,7 @@ func (s *Sim) absent(n member.Node) bool { return !s.node(idOf(n.Address)).runni
 // each later view that a running node has acknowledged. Nodes that died may have decided such a view, so a
 // lease needs a quorum of both (rule L3).
 func (s *Sim) hasLiveQuorum(id member.Identity) bool {
-	var newest *member.View
+	var newest *memberstate.View
 	for _, n := range s.live(nil) {
 		if h := &n.seen.views; h.Identity == id && h.Decided != nil && (newest == nil || h.Decided.Number > newest.Number) {
 			newest = h.Decided

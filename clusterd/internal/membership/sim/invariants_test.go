@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -19,8 +20,8 @@ func entry(id int, uid uint64) member.Entry {
 	return member.Entry{Node: member.Node{Address: Address(id), UID: uid}, Status: member.Up, UpNumber: uint64(id)}
 }
 
-func view(number uint64, members ...member.Entry) *member.View {
-	return &member.View{Number: number, Members: members}
+func view(number uint64, members ...member.Entry) *memberstate.View {
+	return &memberstate.View{Number: number, Members: members}
 }
 
 // shows makes a snapshot of a view's members.
@@ -36,10 +37,10 @@ func shows(members ...member.Entry) engine.Snapshot {
 type feed struct {
 	id     int
 	snap   engine.Snapshot
-	view   *member.View // decided and active
-	acked  *member.View // nil = view
-	active *member.View // nil = view
-	alone  bool         // no other voter has acknowledged the view
+	view   *memberstate.View // decided and active
+	acked  *memberstate.View // nil = view
+	active *memberstate.View // nil = view
+	alone  bool              // no other voter has acknowledged the view
 }
 
 func play(s *Sim, at func(int) *fake, feeds []feed) error {
@@ -64,7 +65,7 @@ func play(s *Sim, at func(int) *fake, feeds []feed) error {
 }
 
 // everybodyAcks notes that all members of a view acknowledged it.
-func (s *Sim) everybodyAcks(v *member.View) {
+func (s *Sim) everybodyAcks(v *memberstate.View) {
 	acks := map[member.Node]bool{}
 	for _, m := range v.Members {
 		acks[m.Node] = true

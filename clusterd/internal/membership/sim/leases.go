@@ -7,6 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -178,7 +179,7 @@ func (s *Sim) checkClaims(id member.Identity, i int, list []claim) {
 
 // owners returns the host of each name in a view. It caches the last result, since all nodes reach a view
 // at about the same time.
-func (s *Sim) owners(v *member.View) *[hostedNames]member.Node {
+func (s *Sim) owners(v *memberstate.View) *[hostedNames]member.Node {
 	if s.oracle.ownersView != v {
 		s.oracle.ownersView = v
 		for i := range hostedNames {
@@ -189,7 +190,7 @@ func (s *Sim) owners(v *member.View) *[hostedNames]member.Node {
 }
 
 // ownerOf returns the host of name i in a view: the eligible member with the highest score.
-func ownerOf(v *member.View, i int) (owner member.Node) {
+func ownerOf(v *memberstate.View, i int) (owner member.Node) {
 	best := uint64(0)
 	for j := range v.Members {
 		m := &v.Members[j]

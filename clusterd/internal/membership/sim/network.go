@@ -7,6 +7,7 @@ import (
 	"github.com/cespare/xxhash/v2"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -89,7 +90,7 @@ func (s *Sim) cutOff(a, b *node) bool { return s.isCut(a.id, b.id) || s.isCut(b.
 
 // newestViewWith returns the newest decided view that lists node n, nil if none does. A survivor of
 // a recovery is in the last view of each of its branches.
-func (s *Sim) newestViewWith(n *node) (newest *member.View) {
+func (s *Sim) newestViewWith(n *node) (newest *memberstate.View) {
 	var branch member.Identity
 	for id, c := range s.oracle.chains { // order: the greatest is taken
 		if v := c.views[len(c.views)-1]; inView(v, n.self) && (newest == nil || id.Compare(branch) > 0) {
@@ -99,7 +100,7 @@ func (s *Sim) newestViewWith(n *node) (newest *member.View) {
 	return newest
 }
 
-func (s *Sim) nodesOf(v *member.View) []*node {
+func (s *Sim) nodesOf(v *memberstate.View) []*node {
 	list := make([]*node, 0, len(v.Members))
 	for i := range v.Members {
 		if id := idOf(v.Members[i].Address); id != 0 {

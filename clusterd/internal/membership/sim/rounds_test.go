@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/sim"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
@@ -123,7 +124,7 @@ func (r *round) lives() string {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	v := &member.View{Number: 1}
+	v := &memberstate.View{Number: 1}
 	for id := 1; id <= 5; id++ {
 		v.Members = append(v.Members, member.Entry{Node: member.Node{Address: sim.Address(id)}, Status: member.Up, UpNumber: uint64(id)})
 	}

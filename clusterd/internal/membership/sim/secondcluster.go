@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -17,7 +18,7 @@ import (
 // clusterKnowledge is what a process knows of a cluster that it is in, or was in before it rejoined.
 type clusterKnowledge struct {
 	id             member.Identity
-	decided, acked *member.View
+	decided, acked *memberstate.View
 	since          time.Duration // when it came into that cluster
 }
 
@@ -60,7 +61,7 @@ func (s *Sim) timing() engine.Timing { return cmp.Or(s.cfg.Timing, engine.Lan())
 
 // mustKnowAlive reports whether n's process may not consider cluster id ended: a quorum of a view
 // that it knew is still in that cluster and has not timed out. The members of next do not count.
-func (s *Sim) mustKnowAlive(n *node, id member.Identity, next *member.View) bool {
+func (s *Sim) mustKnowAlive(n *node, id member.Identity, next *memberstate.View) bool {
 	stays := func(who member.Node) bool {
 		o := s.node(idOf(who.Address))
 		return o.running() && o.self == who && o.seen.views.Identity == id && !s.leaseWaitExpired(o) && !inView(next, who)
@@ -100,7 +101,7 @@ func (s *Sim) checkForming(n *node) {
 // checkSuccession checks that a cluster goes on without a quorum only if the voters that it leaves
 // behind have ended, or can send but not receive. Unless n has missed a view, I1 and I3 hold across
 // the two branches.
-func (s *Sim) checkSuccession(n *node, id member.Identity, v *member.View) {
+func (s *Sim) checkSuccession(n *node, id member.Identity, v *memberstate.View) {
 	former := &n.seen.views
 	for _, who := range votersOf(former.Decided) {
 		o := s.node(idOf(who.Address))

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -121,7 +122,7 @@ func (s *Sim) respond(n *node, answer core.Input) {
 }
 
 // checkNoted checks that a view decided by the lease holder was first written to the lease's note.
-func (s *Sim) checkNoted(id member.Identity, v *member.View) {
+func (s *Sim) checkNoted(id member.Identity, v *memberstate.View) {
 	if !s.store.has(id, v.Number) {
 		s.fail("I4", "view %d is taken as decided, and was not noted beside the lease", v.Number)
 	}
@@ -149,9 +150,9 @@ func (s *Sim) notedViewLost(live []*node) bool {
 }
 
 // decidedOtherwise reports whether a view with the same number and another content was decided.
-func (s *Sim) decidedOtherwise(id member.Identity, v *member.View) bool {
+func (s *Sim) decidedOtherwise(id member.Identity, v *memberstate.View) bool {
 	c := s.oracle.chains[id]
-	return c != nil && slices.ContainsFunc(c.views, func(w *member.View) bool {
+	return c != nil && slices.ContainsFunc(c.views, func(w *memberstate.View) bool {
 		return w.Number == v.Number && contentOf(w) != contentOf(v)
 	})
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/clusterd/internal/membership"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -17,7 +18,7 @@ type oracle struct {
 	activeRemovals map[incarnation]int // for each active removal, the first node that knew of it
 	newestActive   map[member.Identity]uint64
 	claims         map[member.Identity]*[hostedNames][]claim
-	ownersView     *member.View // the view that owners is about; nil = none
+	ownersView     *memberstate.View // the view that owners is about; nil = none
 	owners         [hostedNames]member.Node
 	removed        map[incarnation]uint64 // number of the first known view without it
 	acks           map[proposal]map[member.Node]bool
@@ -41,12 +42,12 @@ type incarnation struct {
 type proposal struct {
 	id     member.Identity
 	number uint64
-	term   member.Term
+	term   memberstate.Term
 }
 
 // chain holds the decided views of one identity, sorted by number.
 type chain struct {
-	views       []*member.View
+	views       []*memberstate.View
 	firstSeenBy []int // for each view, the first node that knew it
 }
 
@@ -95,7 +96,7 @@ func (s *Sim) checkViews(n *node, now *membership.Inspection) {
 }
 
 // checkAdvance checks that a node never returns to an earlier view, or changes its cluster.
-func (s *Sim) checkAdvance(n *node, what string, was, is *membership.Inspection, before, now *member.View) {
+func (s *Sim) checkAdvance(n *node, what string, was, is *membership.Inspection, before, now *memberstate.View) {
 	switch {
 	case before == nil:
 	case now == nil:
@@ -135,7 +136,7 @@ func (s *Sim) recordAck(n *node, now *membership.Inspection) {
 
 // recordDecided puts a decided view into the chain of its cluster, or compares it with
 // the one that is there.
-func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
+func (s *Sim) recordDecided(n *node, id member.Identity, v *memberstate.View) {
 	if v == nil {
 		return
 	}
@@ -151,7 +152,7 @@ func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
 		c = &chain{}
 		s.oracle.chains[id] = c
 	}
-	i, found := slices.BinarySearchFunc(c.views, v.Number, func(w *member.View, k uint64) int {
+	i, found := slices.BinarySearchFunc(c.views, v.Number, func(w *memberstate.View, k uint64) int {
 		return cmp.Compare(w.Number, k)
 	})
 	if found {
@@ -174,7 +175,7 @@ func (s *Sim) recordDecided(n *node, id member.Identity, v *member.View) {
 }
 
 // checkEntries checks the members of a newly decided view.
-func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
+func (s *Sim) checkEntries(n *node, id member.Identity, v *memberstate.View) {
 	for i := range v.Members {
 		m := &v.Members[i]
 		if i > 0 {
@@ -189,7 +190,7 @@ func (s *Sim) checkEntries(n *node, id member.Identity, v *member.View) {
 
 // checkStep compares decided view a with a later one, b. There may be views between them that have not been
 // observed yet.
-func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
+func (s *Sim) checkStep(n *node, id member.Identity, a, b *memberstate.View) {
 	if b.Number == a.Number+1 && b.Number != s.oracle.branchStart[id] {
 		s.checkDecided(id, a, b)
 	}
@@ -210,7 +211,7 @@ func (s *Sim) checkStep(n *node, id member.Identity, a, b *member.View) {
 // checkDecided checks V3 for b, which follows a without a gap: a quorum of a's voters has acknowledged b,
 // and b adds no more voters than a has. A leader that is a quorum by itself may go through several views at
 // once, so whoever acknowledged a later view counts too.
-func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
+func (s *Sim) checkDecided(id member.Identity, a, b *memberstate.View) {
 	acks := s.oracle.acks[proposal{id, b.Number, b.Term}]
 	if s.usesExternalLease() {
 		s.checkNoted(id, b)
@@ -223,7 +224,7 @@ func (s *Sim) checkDecided(id member.Identity, a, b *member.View) {
 }
 
 // quorum reports whether the voters of v for which have returns true form a quorum.
-func (s *Sim) quorum(v *member.View, have func(member.Node) bool) bool {
+func (s *Sim) quorum(v *memberstate.View, have func(member.Node) bool) bool {
 	if s.cfg.Downing != nil {
 		return s.cfg.Downing.Quorum(v.Members, have)
 	}
@@ -231,7 +232,7 @@ func (s *Sim) quorum(v *member.View, have func(member.Node) bool) bool {
 }
 
 // majority is a simple, independent implementation of keep-majority, against which the engine is checked.
-func majority(v *member.View, have func(member.Node) bool) bool {
+func majority(v *memberstate.View, have func(member.Node) bool) bool {
 	var all, some int
 	var oldest *member.Entry
 	for i := range v.Members {
@@ -251,7 +252,7 @@ func majority(v *member.View, have func(member.Node) bool) bool {
 }
 
 // recordRemoval records that view v removes a node, and checks that the removal was justified.
-func (s *Sim) recordRemoval(n *node, id member.Identity, v *member.View, who member.Node) {
+func (s *Sim) recordRemoval(n *node, id member.Identity, v *memberstate.View, who member.Node) {
 	key := incarnation{id, who}
 	if k, ok := s.oracle.removed[key]; !ok || v.Number < k {
 		s.oracle.removed[key] = v.Number
@@ -273,10 +274,10 @@ func (s *Sim) checkHealthy(n *node, who member.Node) {
 }
 
 // inView reports whether this very incarnation is in the view.
-func inView(v *member.View, who member.Node) bool { return v != nil && v.Find(who) != nil }
+func inView(v *memberstate.View, who member.Node) bool { return v != nil && v.Find(who) != nil }
 
 // addedVoters counts the members that vote in b but not in a.
-func addedVoters(a, b *member.View) (n int) {
+func addedVoters(a, b *memberstate.View) (n int) {
 	for i := range b.Members {
 		if m := &b.Members[i]; m.Votes() && !a.Votes(m.Node) {
 			n++
@@ -285,7 +286,7 @@ func addedVoters(a, b *member.View) (n int) {
 	return n
 }
 
-func votersOf(v *member.View) (list []member.Node) {
+func votersOf(v *memberstate.View) (list []member.Node) {
 	for i := range v.Members {
 		if m := &v.Members[i]; m.Votes() {
 			list = append(list, m.Node)
@@ -310,7 +311,7 @@ func (s *Sim) checkVoters(n *node, snap *engine.Snapshot) {
 
 // checkShown checks V5: the members with an upNumber in a node's snapshot must match its active view. Both
 // lists are sorted.
-func (s *Sim) checkShown(n *node, snap *engine.Snapshot, active *member.View) {
+func (s *Sim) checkShown(n *node, snap *engine.Snapshot, active *memberstate.View) {
 	byAddress := func(m *engine.Member, e *member.Entry) int { return member.CompareAddress(m.Address, e.Address) }
 	for m, want := range member.Pairs(snap.Members, member.Each(active.Members), byAddress) {
 		switch {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -24,7 +25,7 @@ const (
 // appendHeartbeat returns false, and appends nothing, if the fast path does not apply.
 func appendHeartbeat(dst []byte, p *core.Packet, h *membership.Heartbeat) ([]byte, bool) {
 	to, id := p.To, p.Engine.Identity
-	if to.Address == "" || len(to.Address) > 512 || !utf8.ValidString(to.Address) || id.IsZero() || h.Ballot != (member.Term{}) {
+	if to.Address == "" || len(to.Address) > 512 || !utf8.ValidString(to.Address) || id.IsZero() || h.Ballot != (memberstate.Term{}) {
 		return dst, false
 	}
 	begin := len(dst) + 2

@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
@@ -178,7 +179,7 @@ func bodyName(p *core.Packet) string {
 }
 
 // onWire compares what is on the wire.
-var onWire = cmpopts.IgnoreUnexported(member.Patch{}, member.Record{}, reach.Row{}, membership.Page{})
+var onWire = cmpopts.IgnoreUnexported(memberstate.Patch{}, memberstate.Record{}, reach.Row{}, membership.Page{})
 
 func TestRoundTrip(t *testing.T) {
 	race.SkipPure(t)
@@ -207,7 +208,7 @@ func TestHeartbeatFastPathMatchesGenericEncoding(t *testing.T) {
 	for i := range 1000 {
 		p := f.packets()[0]
 		if i%10 != 0 { // few have a ballot
-			p.Engine.Body.(*membership.Heartbeat).Ballot = member.Term{}
+			p.Engine.Body.(*membership.Heartbeat).Ballot = memberstate.Term{}
 		}
 		want, err := appendPacket(nil, p)
 		if err != nil {
@@ -262,7 +263,7 @@ func TestAppendRefuses(t *testing.T) {
 	row := &reach.Row{Accused: make([]member.Node, maxMembers+1)}
 	big := &membership.Delta{}
 	for range maxMembers {
-		big.Records = append(big.Records, &member.Record{Own: member.Own{Info: member.Info{Zone: strings.Repeat("z", 200)}}})
+		big.Records = append(big.Records, &memberstate.Record{Own: memberstate.Own{Info: member.Info{Zone: strings.Repeat("z", 200)}}})
 	}
 	cases := []struct {
 		name string
@@ -358,7 +359,7 @@ func TestLackingBodiesAreRefused(t *testing.T) {
 
 func TestLargeClusterFits(t *testing.T) {
 	const n = 10_000
-	v := &member.View{Number: 7}
+	v := &memberstate.View{Number: 7}
 	for i := range n {
 		v.Members = append(v.Members, member.Entry{
 			Node:   member.Node{Address: fmt.Sprintf("node-%05d.cluster.local:7001", i), UID: 1<<62 + uint64(i)},
@@ -392,15 +393,15 @@ func TestLargeClusterFits(t *testing.T) {
 const frame = gossip.MaxFacts
 
 // change is the difference that one member who leaves makes.
-func change(v *member.View) *member.Patch {
+func change(v *memberstate.View) *memberstate.Patch {
 	next := *v
 	next.Number++
 	next.Members = slices.Clone(v.Members)
 	next.Members[7].Status = member.Leaving
-	return member.Diff(v, &next)
+	return memberstate.Diff(v, &next)
 }
 
-func nodesOf(v *member.View, n int) (nodes []member.Node) {
+func nodesOf(v *memberstate.View, n int) (nodes []member.Node) {
 	for i := range n {
 		nodes = append(nodes, v.Members[i].Node)
 	}

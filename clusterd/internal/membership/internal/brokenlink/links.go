@@ -7,6 +7,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/removal"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -68,7 +69,7 @@ func (l link) compare(o link) int { return cmp.Or(l.A.Compare(o.A), l.B.Compare(
 // MembersToRemove returns the members of v that have to go. The set covers all broken links between
 // healthy members, so a node that loses its links one after another goes alone. Only ends of a link
 // that has been broken for timeout are returned.
-func (links Links) MembersToRemove(now time.Time, timeout time.Duration, v *member.View, s downing.Strategy, healthy func(member.Node) bool) []member.Node {
+func (links Links) MembersToRemove(now time.Time, timeout time.Duration, v *memberstate.View, s downing.Strategy, healthy func(member.Node) bool) []member.Node {
 	var broken []downing.Link
 	var ends []member.Node // of links that have lasted
 	for _, l := range links {
@@ -88,7 +89,7 @@ func (links Links) MembersToRemove(now time.Time, timeout time.Duration, v *memb
 
 // BlocksJoiner reports whether a joiner has a broken link to a member of v: it would be removed for
 // that again.
-func (links Links) BlocksJoiner(joiner member.Node, v *member.View) bool {
+func (links Links) BlocksJoiner(joiner member.Node, v *memberstate.View) bool {
 	return slices.ContainsFunc(links, func(l link) bool {
 		return l.A == joiner && v.Find(l.B) != nil || l.B == joiner && v.Find(l.A) != nil
 	})

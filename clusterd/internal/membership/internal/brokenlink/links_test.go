@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -22,7 +23,7 @@ func row(observer string, around ...string) *reach.Row {
 
 // A link keeps its age whichever end tells of it, and loses it once it worked again.
 func TestLinkAge(t *testing.T) {
-	v := &member.View{Number: 1, NextUp: 9}
+	v := &memberstate.View{Number: 1, NextUp: 9}
 	for i, n := range []string{"a", "b", "c", "d"} {
 		v.Members = append(v.Members, member.Entry{Node: node(n), Status: member.Up, UpNumber: uint64(i + 1)})
 	}

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -55,7 +56,7 @@ func (c *Consensus) sendDecided(n member.Node) {
 
 // unconfirmedMembers returns the Up and Leaving members of v, voters or not, that have not shown
 // that they know it.
-func (c *Consensus) unconfirmedMembers(v *member.View, proposedHere bool) []member.Node {
+func (c *Consensus) unconfirmedMembers(v *memberstate.View, proposedHere bool) []member.Node {
 	var missing []member.Node
 	if c.without(rules.V4All) {
 		return nil

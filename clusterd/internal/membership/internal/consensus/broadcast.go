@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -21,8 +22,8 @@ import (
 // broadcastID names a broadcast: a later proposal, or another leader's, is another broadcast.
 type broadcastID struct {
 	kind   broadcastKind
-	term   member.Term // of the leader; of the view in a commit
-	number uint64      // of the view that is read, proposed or committed
+	term   memberstate.Term // of the leader; of the view in a commit
+	number uint64           // of the view that is read, proposed or committed
 }
 
 type broadcastKind uint8

@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/proposal"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -48,7 +49,7 @@ type Node interface {
 	// Removed reports whether this incarnation is over.
 	Removed() bool
 	// NextView returns what a leader should propose, without its term; nil = nothing.
-	NextView(*proposal.Builder) *member.View
+	NextView(*proposal.Builder) *memberstate.View
 
 	// Send sends a message.
 	Send(to member.Node, b message.Body)
@@ -60,9 +61,9 @@ type Node interface {
 	// Acknowledged tells that a proposal is the newest view here.
 	Acknowledged()
 	// Decided tells of a newer decided view, which may remove this node.
-	Decided(*member.View)
+	Decided(*memberstate.View)
 	// Activated tells that the decided view is active.
-	Activated(*member.View)
+	Activated(*memberstate.View)
 	// ActivatedAsLeader tells that this node activated the view itself and has broadcast the
 	// commit.
 	ActivatedAsLeader()

@@ -11,6 +11,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/proposal"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/quorumlease"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -28,13 +29,13 @@ func nodes(letters string) (list []member.Node) {
 
 func node(letter string) member.Node { return nodes(letter)[0] }
 
-func term(counter uint64, leader string) member.Term {
-	return member.Term{Counter: counter, Leader: node(leader)}
+func term(counter uint64, leader string) memberstate.Term {
+	return memberstate.Term{Counter: counter, Leader: node(leader)}
 }
 
 // view returns a view in which the node of each letter is Up.
-func view(number uint64, t member.Term, letters string) *member.View {
-	v := &member.View{Number: number, Term: t, NextUp: uint64(len(letters) + 1), Open: true}
+func view(number uint64, t memberstate.Term, letters string) *memberstate.View {
+	v := &memberstate.View{Number: number, Term: t, NextUp: uint64(len(letters) + 1), Open: true}
 	for i, n := range nodes(letters) {
 		v.Members = append(v.Members, member.Entry{Node: n, Status: member.Up, UpNumber: uint64(i + 1)})
 	}
@@ -42,7 +43,7 @@ func view(number uint64, t member.Term, letters string) *member.View {
 }
 
 // firstView is the view that is active at the start of each test. Three voters are a quorum.
-func firstView() *member.View { return view(1, term(1, "a"), "abcde") }
+func firstView() *memberstate.View { return view(1, term(1, "a"), "abcde") }
 
 // fakeNode stands in for the engine around one Consensus. The test plays all other nodes.
 type fakeNode struct {
@@ -54,7 +55,7 @@ type fakeNode struct {
 	links []*detector.Link
 
 	leader      member.Node
-	next        *member.View // returned by NextView until its number is decided
+	next        *memberstate.View // returned by NextView until its number is decided
 	unreachable []member.Node
 	outbox      []sentMessage
 }
@@ -165,8 +166,8 @@ func (f *fakeNode) Removed() bool                  { return false }
 func (f *fakeNode) SendHeartbeatReply(member.Node) {}
 func (f *fakeNode) CatchUpFrom(member.Node)        {}
 func (f *fakeNode) Acknowledged()                  {}
-func (f *fakeNode) Decided(*member.View)           {}
-func (f *fakeNode) Activated(*member.View)         {}
+func (f *fakeNode) Decided(*memberstate.View)      {}
+func (f *fakeNode) Activated(*memberstate.View)    {}
 func (f *fakeNode) ActivatedAsLeader()             {}
 func (f *fakeNode) Terminate(c member.Cause)       { f.t.Errorf("the node was terminated: %v", c) }
 
@@ -174,7 +175,7 @@ func (f *fakeNode) Send(to member.Node, b message.Body) {
 	f.outbox = append(f.outbox, sentMessage{to, b})
 }
 
-func (f *fakeNode) NextView(*proposal.Builder) *member.View {
+func (f *fakeNode) NextView(*proposal.Builder) *memberstate.View {
 	if f.next == nil || f.next.Number <= f.views.Decided.Number {
 		return nil
 	}

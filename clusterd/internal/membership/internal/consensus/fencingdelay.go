@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -22,7 +23,7 @@ import (
 // Ended.
 func (c *Consensus) needsFencing() bool {
 	since := c.views.ActiveNumber()
-	return !c.without(rules.V4Wait) && slices.ContainsFunc(c.views.Decided.Removed, func(t member.Tombstone) bool {
+	return !c.without(rules.V4Wait) && slices.ContainsFunc(c.views.Decided.Removed, func(t memberstate.Tombstone) bool {
 		return t.View > since && t.Cause != member.CauseLeft && !c.ended[t.Node]
 	})
 }
@@ -79,12 +80,12 @@ func (c *Consensus) allQuiet() bool {
 }
 
 // isQuiet reports whether this node has answered nobody whom v removes for T_w.
-func (c *Consensus) isQuiet(v *member.View) bool {
+func (c *Consensus) isQuiet(v *memberstate.View) bool {
 	if c.without(rules.V4Quiet) {
 		return true
 	}
 	wait := c.cfg.Lease.FencingDelay()
-	for m, next := range member.Beside(c.views.Decided, v) {
+	for m, next := range memberstate.Beside(c.views.Decided, v) {
 		if m == nil || next != nil && next.UID == m.UID || m.Node == c.cfg.Self {
 			continue
 		}

@@ -5,15 +5,16 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/externallease"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // removing returns a view with the members of the letters, which removes others as unreachable.
-func removing(number uint64, letters, removed string) *member.View {
-	v := view(number, member.Term{}, letters)
+func removing(number uint64, letters, removed string) *memberstate.View {
+	v := view(number, memberstate.Term{}, letters)
 	for _, n := range nodes(removed) {
-		v.Removed = append(v.Removed, member.Tombstone{Node: n, View: number, Cause: member.CauseUnreachable})
+		v.Removed = append(v.Removed, memberstate.Tombstone{Node: n, View: number, Cause: member.CauseUnreachable})
 	}
 	return v
 }

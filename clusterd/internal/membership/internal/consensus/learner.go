@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -16,7 +17,7 @@ const PagesPerRequest = 4
 
 // Learn takes a view that is known to be decided. What it removes is
 // gone for good.
-func (c *Consensus) Learn(v *member.View) {
+func (c *Consensus) Learn(v *memberstate.View) {
 	if !c.views.Learn(v, c.now(), c.cfg.Tombstones) {
 		return
 	}
@@ -45,7 +46,7 @@ func (c *Consensus) onCommit(from member.Node, m *message.Commit) error {
 		return err
 	}
 	if view == nil {
-		if i := slices.IndexFunc(m.Change.Removed, func(t member.Tombstone) bool { return t.Node == c.cfg.Self }); i >= 0 {
+		if i := slices.IndexFunc(m.Change.Removed, func(t memberstate.Tombstone) bool { return t.Node == c.cfg.Self }); i >= 0 {
 			c.node.Terminate(m.Change.Removed[i].Cause) // the sender may be the last member, and terminate now
 			return nil
 		}
@@ -72,7 +73,7 @@ func (c *Consensus) onCommit(from member.Node, m *message.Commit) error {
 }
 
 // resolveCommit returns the view of a commit; nil if this node lacks the base of its patch.
-func (c *Consensus) resolveCommit(m *message.Commit) (view *member.View, err error) {
+func (c *Consensus) resolveCommit(m *message.Commit) (view *memberstate.View, err error) {
 	switch decided := c.views.Decided; {
 	case m.View != nil:
 		view = m.View
@@ -98,7 +99,7 @@ func (c *Consensus) decidedCommit() *message.Commit {
 	return c.commitOf(c.views.Decided)
 }
 
-func (c *Consensus) commitOf(v *member.View) *message.Commit {
+func (c *Consensus) commitOf(v *memberstate.View) *message.Commit {
 	if p := c.views.CachedPatch(v); p != nil {
 		return &message.Commit{Change: p, Active: c.views.ActiveNumber()}
 	}
@@ -107,7 +108,7 @@ func (c *Consensus) commitOf(v *member.View) *message.Commit {
 	}
 	// The view does not fit into a message. A patch that applies to no view still identifies it: a
 	// node that has the view needs no more, and the others ask for it.
-	name := &member.Patch{Base: v.Number - 1, Head: *v}
+	name := &memberstate.Patch{Base: v.Number - 1, Head: *v}
 	name.Head.Members, name.Head.Removed = nil, nil
 	return &message.Commit{Change: name, Active: c.views.ActiveNumber()}
 }
@@ -131,7 +132,7 @@ func (c *Consensus) SendView(to member.Node) {
 // SendPages sends a burst of pages of the newest decided view, starting at entry first. If the
 // whole view fits into one message, it sends nothing and reports false. The pages carry a joiner's
 // record r and the identity before a recovery, unless these are zero.
-func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from member.Identity) bool {
+func (c *Consensus) SendPages(to member.Node, first int, r *memberstate.Record, from member.Identity) bool {
 	list := message.Pages(c.views.Decided, first, c.cfg.MaxMessage, PagesPerRequest)
 	if first == 0 && len(list) <= 1 {
 		return false
@@ -140,7 +141,7 @@ func (c *Consensus) SendPages(to member.Node, first int, r *member.Record, from 
 	return true
 }
 
-func (c *Consensus) sendPages(to member.Node, list []*message.Page, r *member.Record, from member.Identity) {
+func (c *Consensus) sendPages(to member.Node, list []*message.Page, r *memberstate.Record, from member.Identity) {
 	for _, p := range list {
 		p.Active, p.Record, p.From = c.views.ActiveNumber(), r, from
 		if r != nil {
@@ -154,7 +155,7 @@ func (c *Consensus) sendPages(to member.Node, list []*message.Page, r *member.Re
 func (c *Consensus) onLack(from member.Node, l *message.Lack) {
 	switch v := c.views.Decided; {
 	case l.Number > v.Number:
-	case l.Term == member.Term{}:
+	case l.Term == memberstate.Term{}:
 		c.SendView(from)
 	case l.First > 0 && l.Number == v.Number && l.Term == v.Term:
 		c.SendPages(from, int(l.First), nil, member.Identity{})

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/externallease"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/proposal"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -69,7 +70,7 @@ func (c *Consensus) propose() {
 		return // a leader never removes itself, which leaves a voter only if it is one
 	}
 	if c.views.Promised.Compare(l.ballot.Term) > 0 {
-		l.ballot.Term = member.Term{}
+		l.ballot.Term = memberstate.Term{}
 	}
 	next, unfinished := c.node.NextView(&l.builder), l.ballot.Unfinished()
 	orphaned := next == nil && unfinished == nil && c.hasOrphanedProposal()
@@ -126,7 +127,7 @@ func (c *Consensus) campaign() {
 	}
 	l.stepDown(time.Time{})
 	l.campaignedAt, l.resendAt = c.now(), time.Time{}
-	l.ballot = proposal.Prepare(member.Term{Counter: counter, Leader: c.cfg.Self})
+	l.ballot = proposal.Prepare(memberstate.Term{Counter: counter, Leader: c.cfg.Self})
 	c.views.Promised = l.ballot.Term
 	if c.views.Acked != c.views.Decided {
 		c.recordUnfinished(c.views.Acked, c.views.Ballot)
@@ -136,7 +137,7 @@ func (c *Consensus) campaign() {
 }
 
 // recordUnfinished notes a view that may be decided, though nobody here knows that.
-func (c *Consensus) recordUnfinished(v *member.View, ballot member.Term) {
+func (c *Consensus) recordUnfinished(v *memberstate.View, ballot memberstate.Term) {
 	if !c.without(rules.V2Finish) {
 		c.proposer.ballot.RecordUnfinished(v, ballot)
 	}
@@ -190,7 +191,7 @@ func (c *Consensus) onPromise(from member.Node, p *message.Promise) error {
 		c.onTally(from, broadcastID{prepareBroadcast, p.Term, p.Base}, &p.Tally)
 		return nil
 	}
-	var acked *member.View
+	var acked *memberstate.View
 	if p.Acked != nil && p.Acked.Base == c.views.Decided.Number {
 		view, _, err := c.views.Resolve(p.Acked)
 		if err != nil {
@@ -236,7 +237,7 @@ func newerAcked(p, sum *message.Promise) bool {
 
 // sendAccept sends a proposal to all members of the decided view and of the
 // proposed one.
-func (c *Consensus) sendAccept(v *member.View) {
+func (c *Consensus) sendAccept(v *memberstate.View) {
 	l := &c.proposer
 	l.ballot.Propose(v, c.views.Decided, c.cfg.Self, c.isQuiet(v))
 	l.builder.ResetBatch()
@@ -303,9 +304,9 @@ func (c *Consensus) decide() {
 }
 
 // audience returns the members of two views, sorted.
-func audience(a, b *member.View) []member.Node {
+func audience(a, b *memberstate.View) []member.Node {
 	nodes := make([]member.Node, 0, len(b.Members)+1)
-	for was, is := range member.Beside(a, b) {
+	for was, is := range memberstate.Beside(a, b) {
 		if was != nil {
 			nodes = append(nodes, was.Node)
 		}

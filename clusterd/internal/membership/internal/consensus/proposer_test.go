@@ -3,15 +3,16 @@ package consensus
 import (
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // withF returns the successor of firstView that admits node f. The proposer sets its term.
-func withF() *member.View { return view(2, member.Term{}, "abcdef") }
+func withF() *memberstate.View { return view(2, memberstate.Term{}, "abcdef") }
 
 // preparing returns leader a after it has sent Prepare in order to propose next, and its term.
-func preparing(t *testing.T, next *member.View) (*fakeNode, member.Term) {
+func preparing(t *testing.T, next *memberstate.View) (*fakeNode, memberstate.Term) {
 	t.Helper()
 	f := newFakeNode(t, "a")
 	f.next = next
@@ -20,7 +21,7 @@ func preparing(t *testing.T, next *member.View) (*fakeNode, member.Term) {
 }
 
 // proposing is like preparing, but continues until the leader has sent Accept.
-func proposing(t *testing.T, next *member.View) (*fakeNode, member.Term) {
+func proposing(t *testing.T, next *memberstate.View) (*fakeNode, memberstate.Term) {
 	t.Helper()
 	f, own := preparing(t, next)
 	f.receive("bc", &message.Promise{Term: own, Base: 1})
@@ -59,10 +60,10 @@ func TestProposerWaitsForQuorumOfPromises(t *testing.T) {
 
 func TestProposerFinishesViewWithHighestBallot(t *testing.T) {
 	lower, higher := view(2, term(1, "b"), "abcdeg"), view(2, term(1, "c"), "abcdeh")
-	for _, order := range [][2]*member.View{{lower, higher}, {higher, lower}} {
+	for _, order := range [][2]*memberstate.View{{lower, higher}, {higher, lower}} {
 		f, own := preparing(t, withF())
 		for i, from := range []string{"b", "c"} {
-			f.receive(from, &message.Promise{Term: own, Base: 1, Ballot: order[i].Term, Acked: member.Diff(firstView(), order[i])})
+			f.receive(from, &message.Promise{Term: own, Base: 1, Ballot: order[i].Term, Acked: memberstate.Diff(firstView(), order[i])})
 		}
 		if a := wantSent[*message.Accept](f, "bcdeh"); a.Term != own || !a.Change.Names(higher) {
 			t.Errorf("proposed the view of %v in %v, want that of %v in %v", a.Change.Head.Term, a.Term, higher.Term, own)
@@ -111,7 +112,7 @@ func TestProposerActivatesOnceAllMembersKnowTheView(t *testing.T) {
 func TestProposerSkipsPrepareForLaterViewsOfItsTerm(t *testing.T) {
 	f, own := proposing(t, withF())
 	f.receive("bcdef", &message.Ack{Term: own, Number: 2})
-	f.next = view(3, member.Term{}, "abcdefg")
+	f.next = view(3, memberstate.Term{}, "abcdefg")
 	f.drive()
 	wantSent[*message.Prepare](f, "")
 	if a := wantSent[*message.Accept](f, "bcdefg"); a.Term != own {
@@ -130,7 +131,7 @@ func TestProposerWaitsForLeaseOfRemovedMember(t *testing.T) {
 		{"left gracefully", member.CauseLeft, false, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f, own := proposing(t, withoutE(member.Term{}, tt.cause))
+			f, own := proposing(t, withoutE(memberstate.Term{}, tt.cause))
 			f.receive("bcd", &message.Ack{Term: own, Number: 2, Quiet: tt.quiet})
 			if tt.waits {
 				f.advance(f.lease.FencingDelay() - 1)

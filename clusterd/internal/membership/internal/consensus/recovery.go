@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -9,15 +10,15 @@ import (
 // a new identity. Whether it may is for the caller to say.
 
 // RecoveryTerm returns the term for a recovery view, higher than all that this node has seen.
-func (c *Consensus) RecoveryTerm() member.Term {
-	return member.Term{Counter: max(c.views.Promised.Counter, c.proposer.highestCounter) + 1, Leader: c.cfg.Self}
+func (c *Consensus) RecoveryTerm() memberstate.Term {
+	return memberstate.Term{Counter: max(c.views.Promised.Counter, c.proposer.highestCounter) + 1, Leader: c.cfg.Self}
 }
 
 // Adopt takes a recovery view as decided, and drops any proposal in flight. from is the former
 // identity.
-func (c *Consensus) Adopt(from member.Identity, v *member.View) {
+func (c *Consensus) Adopt(from member.Identity, v *memberstate.View) {
 	c.proposer, c.recovery = proposer{}, &message.Recovered{From: from, View: v}
-	c.views.Promised, c.views.Ballot, c.views.Acked = v.Term, member.Term{}, nil
+	c.views.Promised, c.views.Ballot, c.views.Acked = v.Term, memberstate.Term{}, nil
 	c.Learn(v)
 }
 

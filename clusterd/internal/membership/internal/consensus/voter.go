@@ -3,6 +3,7 @@ package consensus
 import (
 	"fmt"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -31,7 +32,7 @@ func (c *Consensus) onPrepare(from member.Node, w *message.Prepare) {
 
 // refuseLowerTerm sends a Refusal if this node has promised a term above t, and reports whether it
 // did.
-func (c *Consensus) refuseLowerTerm(t member.Term) bool {
+func (c *Consensus) refuseLowerTerm(t memberstate.Term) bool {
 	if t.Compare(c.views.Promised) >= 0 || c.without(rules.V3Promise) {
 		return false
 	}
@@ -40,7 +41,7 @@ func (c *Consensus) refuseLowerTerm(t member.Term) bool {
 }
 
 // promise binds this node to a term.
-func (c *Consensus) promise(t member.Term) {
+func (c *Consensus) promise(t memberstate.Term) {
 	if c.views.Promised != t {
 		c.views.Promised = t
 		c.proposer.stepDown(c.now().Add(c.cfg.Retry))
@@ -55,7 +56,7 @@ func (c *Consensus) ownPromise(w *message.Prepare) message.Promise {
 	case c.views.Decided.Number > w.Base:
 		p.Newer = c.views.Decided.Number
 	case c.views.Decided.Number == w.Base && c.views.Acked != c.views.Decided:
-		p.Acked, p.Ballot = member.Diff(c.views.Decided, c.views.Acked), c.views.Ballot
+		p.Acked, p.Ballot = memberstate.Diff(c.views.Decided, c.views.Acked), c.views.Ballot
 	}
 	return p
 }
@@ -114,9 +115,9 @@ func (c *Consensus) accept(from member.Node, w *message.Accept) (known bool, err
 
 // newVoters returns how many voters of a view were none in its base. More than
 // the base had could outvote it, and nobody could drop them if they vanish (rule V3).
-func newVoters(base, v *member.View) int {
+func newVoters(base, v *memberstate.View) int {
 	count := 0
-	for was, is := range member.Beside(base, v) {
+	for was, is := range memberstate.Beside(base, v) {
 		if is != nil && is.Votes() && (was == nil || was.UID != is.UID || !was.Votes()) {
 			count++
 		}
@@ -161,7 +162,7 @@ func (c *Consensus) onPending(q *message.Pending) error {
 }
 
 // acknowledge takes a proposal as the newest view.
-func (c *Consensus) acknowledge(v *member.View, ballot member.Term) {
+func (c *Consensus) acknowledge(v *memberstate.View, ballot memberstate.Term) {
 	if c.views.Acknowledge(v, ballot) {
 		c.changedAt = c.now()
 		c.node.Acknowledged()

@@ -3,25 +3,26 @@ package consensus
 import (
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // acceptOf proposes v, under its own term, as the successor of firstView.
-func acceptOf(v *member.View) *message.Accept {
-	return &message.Accept{Term: v.Term, Change: member.Diff(firstView(), v)}
+func acceptOf(v *memberstate.View) *message.Accept {
+	return &message.Accept{Term: v.Term, Change: memberstate.Diff(firstView(), v)}
 }
 
 // withoutE returns the successor of firstView that removes node e.
-func withoutE(t member.Term, cause member.Cause) *member.View {
+func withoutE(t memberstate.Term, cause member.Cause) *memberstate.View {
 	v := view(2, t, "abcd")
-	v.Removed = []member.Tombstone{{Node: node("e"), View: 2, Cause: cause}}
+	v.Removed = []memberstate.Tombstone{{Node: node("e"), View: 2, Cause: cause}}
 	return v
 }
 
 func TestVoterRefusesTermsBelowItsPromise(t *testing.T) {
 	promised := term(3, "b")
-	for _, lower := range []member.Term{term(2, "a"), term(3, "a")} {
+	for _, lower := range []memberstate.Term{term(2, "a"), term(3, "a")} {
 		for _, m := range []message.Body{&message.Prepare{Term: lower, Base: 1}, acceptOf(view(2, lower, "abcdef"))} {
 			f := newFakeNode(t, "c")
 			f.receive("b", &message.Prepare{Term: promised, Base: 1})
@@ -83,7 +84,7 @@ func TestVoterDefersAcceptUntilItHasTheBaseView(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := newFakeNode(t, "c")
 			base, next := view(2, term(2, "a"), "abcdef"), view(3, term(2, "a"), "abcdefg")
-			f.receive("a", &message.Accept{Term: next.Term, Change: member.Diff(base, next)})
+			f.receive("a", &message.Accept{Term: next.Term, Change: memberstate.Diff(base, next)})
 			if l := wantSent[*message.Lack](f, "a"); l.Number != 2 {
 				t.Errorf("requested view %d, want 2", l.Number)
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/reach"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -59,7 +60,7 @@ func (j *lateness) Suspect(now time.Duration) bool { return now-j.heard >= j.pat
 // shape of the cluster says.
 func watching(n int, monitors ...member.Node) *table {
 	t := &table{now: time.Unix(1e9, 0)}
-	v := &member.View{Number: 1, Members: []member.Entry{{Node: node(0), Status: member.Up}}}
+	v := &memberstate.View{Number: 1, Members: []member.Entry{{Node: node(0), Status: member.Up}}}
 	t.Detector = New(Config{
 		Self: node(0), Heartbeat: beat, SuspectAfter: accuse, ProbeAfter: probe,
 		Rand: rand.New(rand.NewPCG(1, 2)), Views: &t.views, Peers: t,

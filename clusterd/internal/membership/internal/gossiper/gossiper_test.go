@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/detector"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -36,7 +37,7 @@ func newRig() *rig {
 	r.Gossiper = New(Config{
 		Interval: time.Second, Rand: r.rand, Clock: &r.clock, Peers: r,
 		Strategy: gossip.Config{Self: r.all[0], MaxBytes: gossip.MaxFacts},
-		Table:    &gossip.Table{}, Views: &viewchain.Chain{Decided: &member.View{Number: 1}},
+		Table:    &gossip.Table{}, Views: &viewchain.Chain{Decided: &memberstate.View{Number: 1}},
 		Send: func(to member.Node, b message.Body) {
 			if d, ok := b.(*message.Digest); ok && len(d.Buckets) == 0 {
 				r.digests[to]++

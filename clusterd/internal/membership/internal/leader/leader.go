@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pando-go/pando/clusterd/engine"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -16,7 +17,7 @@ const Monitors = 3
 
 // Candidates are the members of a view, as one node sees them.
 type Candidates struct {
-	View           *member.View
+	View           *memberstate.View
 	Reachable      func(member.Node) bool
 	RemovalPending func(member.Node) bool // it is marked for removal, or an acknowledged view removes it
 	Removed        func(member.Node) bool // the latter; called only if RemovalPending is true

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // candidates reads members such as "a b- c!" from a line: - is unreachable, ! is going, !! is
 // removed, ~ has no vote, > is leaving. All have the role r, b to z also the role s.
 func candidates(text string) *Candidates {
-	c := &Candidates{View: &member.View{}}
+	c := &Candidates{View: &memberstate.View{}}
 	has := func(sign string) func(member.Node) bool {
 		return func(n member.Node) bool {
 			return strings.Contains(text, n.Address+sign)

@@ -10,6 +10,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/gossiper"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -130,7 +131,7 @@ func (t *Table) Rebuild(keepAll bool, keepEchoed time.Duration) {
 }
 
 // Update applies the change of a record; old is nil if there was none.
-func (t *Table) Update(old, now *member.Record) {
+func (t *Table) Update(old, now *memberstate.Record) {
 	if now.Address == t.Self.Address {
 		return
 	}

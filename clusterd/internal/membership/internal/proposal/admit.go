@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -111,7 +112,7 @@ type Minimums []Minimum
 
 // Met reports whether members of a view that are Up or Leaving, and joiners, are as many as
 // was configured, in all and for each role.
-func (list Minimums) Met(members []member.Entry, joiners []*member.Record) bool {
+func (list Minimums) Met(members []member.Entry, joiners []*memberstate.Record) bool {
 	for _, m := range list {
 		count := 0
 		for i := range members {

@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/engine/downing"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
 )
@@ -28,10 +29,10 @@ type Situation struct {
 	roster.Roster
 	Now           time.Time
 	Views         *viewchain.Chain
-	RosterSize    int                       // members and joiners
-	AllReachable  bool                      // everybody in the last view can be reached
-	DueForDowning []member.Node             // who has been unreachable for long enough, sorted
-	CanBecomeUp   func(*member.Record) bool // whether a joiner may become Up
+	RosterSize    int                            // members and joiners
+	AllReachable  bool                           // everybody in the last view can be reached
+	DueForDowning []member.Node                  // who has been unreachable for long enough, sorted
+	CanBecomeUp   func(*memberstate.Record) bool // whether a joiner may become Up
 }
 
 // Builder builds views, and holds what a leader remembers between two. The zero value is ready to
@@ -46,7 +47,7 @@ func (b *Builder) ResetBatch() { b.batchDeadline = time.Time{} }
 
 // Next returns the next view, or nil when there is nothing to decide yet; then due is when
 // to ask again without any news, zero for never. The term is left to the caller.
-func (b *Builder) Next(cfg *Config, s *Situation) (next *member.View, due time.Time) {
+func (b *Builder) Next(cfg *Config, s *Situation) (next *memberstate.View, due time.Time) {
 	converged := s.Views.DecidedIsActive() && s.AllReachable
 	inputs := draftInputs{base: s.View, converged: converged, dueForDowning: s.DueForDowning, factsSeq: s.Facts.Seq()}
 	if b.lastNoop.equal(&inputs) && (!converged || b.batchOpen(s)) {
@@ -71,7 +72,7 @@ func (b *Builder) Next(cfg *Config, s *Situation) (next *member.View, due time.T
 // draftInputs identifies what a draft was built from. The builder skips inputs that last gave no
 // change, since a draft costs O(n) and each of n members may trigger one.
 type draftInputs struct {
-	base          *member.View
+	base          *memberstate.View
 	converged     bool
 	dueForDowning []member.Node
 	factsSeq      uint64 // the last change of the table
@@ -93,9 +94,9 @@ type draft struct {
 	*Situation
 	builder   *Builder
 	converged bool // the last view is active and everybody in it reachable
-	next      member.View
-	removed   []member.Tombstone
-	joiners   []*member.Record
+	next      memberstate.View
+	removed   []memberstate.Tombstone
+	joiners   []*memberstate.Record
 	changed   bool
 	due       time.Time
 
@@ -158,13 +159,13 @@ func (d *draft) finish() {
 // and is not divided, so what goes beyond one message is left to the next views.
 func (d *draft) lowWatermark() uint64 {
 	floor, size := d.Views.LowWatermark(d.Now, d.Tombstones), 0
-	var due []member.Tombstone
+	var due []memberstate.Tombstone
 	for _, t := range d.View.Removed {
 		if t.View <= floor {
 			due = append(due, t)
 		}
 	}
-	slices.SortFunc(due, func(a, b member.Tombstone) int { return cmp.Compare(a.View, b.View) })
+	slices.SortFunc(due, func(a, b memberstate.Tombstone) int { return cmp.Compare(a.View, b.View) })
 	for _, t := range due {
 		size += len(t.Address)
 		if size > d.MaxMessage {
@@ -176,14 +177,14 @@ func (d *draft) lowWatermark() uint64 {
 
 // tombstones returns those of this view, and those of the last one that are not pruned, nor
 // replaced by later incarnations.
-func (d *draft) tombstones() []member.Tombstone {
-	byAddress := func(a, b *member.Tombstone) int { return member.CompareAddress(a.Address, b.Address) }
-	slices.SortFunc(d.removed, func(a, b member.Tombstone) int { return a.Node.Compare(b.Node) })
+func (d *draft) tombstones() []memberstate.Tombstone {
+	byAddress := func(a, b *memberstate.Tombstone) int { return member.CompareAddress(a.Address, b.Address) }
+	slices.SortFunc(d.removed, func(a, b memberstate.Tombstone) int { return a.Node.Compare(b.Node) })
 	carried := d.View.Removed
 	if d.Without.Has(rules.Floor) || d.Without.Has(rules.V1Removed) {
 		carried = nil
 	}
-	list := make([]member.Tombstone, 0, len(carried)+len(d.removed))
+	list := make([]memberstate.Tombstone, 0, len(carried)+len(d.removed))
 	for old, gone := range member.Pairs(carried, member.Each(d.removed), byAddress) {
 		if t := cmp.Or(gone, old); t.View > d.next.Floor && d.next.At(t.Address) == nil {
 			list = append(list, *t)

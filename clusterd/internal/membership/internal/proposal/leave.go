@@ -2,6 +2,7 @@ package proposal
 
 import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -40,7 +41,7 @@ func (d *draft) removalCause(m *member.Entry) member.Cause {
 }
 
 func (d *draft) remove(n member.Node, cause member.Cause) {
-	d.removed = append(d.removed, member.Tombstone{Node: n, View: d.next.Number, Cause: cause})
+	d.removed = append(d.removed, memberstate.Tombstone{Node: n, View: d.next.Number, Cause: cause})
 	d.changed = true
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/roster"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -33,29 +34,29 @@ func lead(members string) *stage {
 		Self: node("a"), Downing: downing.KeepMajority{}, Minimums: Minimums{{Count: 1}},
 		MaxMessage: 64 << 10, Tombstones: time.Hour, BatchWindow: time.Second,
 	}}
-	v := &member.View{Number: 1, Open: true, NextUp: 1}
+	v := &memberstate.View{Number: 1, Open: true, NextUp: 1}
 	for _, word := range strings.Fields(members) {
 		info := member.Info{Protocol: 5, Finalized: 4, Voteless: strings.HasSuffix(word, "~")}
 		info.NonVoting = info.Voteless
 		v.Members = append(v.Members, member.Entry{Node: node(word[:1]), Status: member.Up, UpNumber: v.NextUp, Info: info})
 		v.NextUp++
-		s.say(word[:1], func(r *member.Record) { r.Own.Info = info })
+		s.say(word[:1], func(r *memberstate.Record) { r.Own.Info = info })
 	}
-	s.Situation = Situation{Now: time.Unix(1e9, 0), Views: &s.views, AllReachable: true, CanBecomeUp: func(*member.Record) bool { return true }}
+	s.Situation = Situation{Now: time.Unix(1e9, 0), Views: &s.views, AllReachable: true, CanBecomeUp: func(*memberstate.Record) bool { return true }}
 	s.decide(v)
 	return s
 }
 
 // decide takes a view as decided and active.
-func (s *stage) decide(v *member.View) {
+func (s *stage) decide(v *memberstate.View) {
 	s.views.Learn(v, s.Now, time.Hour)
 	s.views.Activate(v.Number)
 	s.Roster = roster.Roster{View: v, Facts: &s.facts}
 }
 
 // say has a node tell something of itself.
-func (s *stage) say(name string, change func(*member.Record)) {
-	r := member.Record{Node: node(name), Accepted: 1, Own: member.Own{Present: true, Info: member.Info{Protocol: 5, Finalized: 4}}}
+func (s *stage) say(name string, change func(*memberstate.Record)) {
+	r := memberstate.Record{Node: node(name), Accepted: 1, Own: memberstate.Own{Present: true, Info: member.Info{Protocol: 5, Finalized: 4}}}
 	if old := s.facts.Record(name); old != nil {
 		r = *old
 	}
@@ -102,9 +103,9 @@ func (s *stage) want(t *testing.T, what, want string) {
 	}
 }
 
-func join(*member.Record)      {}
-func leaving(r *member.Record) { r.Own.Leaving = true }
-func drained(r *member.Record) { r.Own.Drained = true }
+func join(*memberstate.Record)      {}
+func leaving(r *memberstate.Record) { r.Own.Leaving = true }
+func drained(r *memberstate.Record) { r.Own.Drained = true }
 
 func TestLeaving(t *testing.T) {
 	s := lead("a b c")
@@ -155,7 +156,7 @@ func TestJoining(t *testing.T) {
 		s.say(name, join)
 	}
 	s.want(t, "five join three", "a b c d e f")
-	s.say("g", func(r *member.Record) { r.Wanted = member.CauseDown })
+	s.say("g", func(r *memberstate.Record) { r.Wanted = member.CauseDown })
 	s.want(t, "one of the others is not wanted, and holds nobody up", "a b c d e f h -g:down")
 }
 
@@ -166,7 +167,7 @@ func TestMinimums(t *testing.T) {
 	s.want(t, "two of three", "")
 	s.say("c", join)
 	s.want(t, "nobody has the role", "")
-	s.say("c", func(r *member.Record) { r.Own.Info.Roles = []string{"db"} })
+	s.say("c", func(r *memberstate.Record) { r.Own.Info.Roles = []string{"db"} })
 	s.want(t, "all are there", "a b") // no more than there are voters
 	if s.View.Open {
 		t.Error("the cluster is open with two of three members")
@@ -183,19 +184,19 @@ func TestMinimums(t *testing.T) {
 // What an operator finalizes binds those who come later, and is never torn.
 func TestFinalized(t *testing.T) {
 	s := lead("a b")
-	old := func(r *member.Record) { r.Own.Info.Protocol = 4 }
+	old := func(r *memberstate.Record) { r.Own.Info.Protocol = 4 }
 	s.say("c", old)
 	s.Now = s.Now.Add(time.Minute)
 	s.next()
 	s.Now = s.Now.Add(time.Minute)
 	s.want(t, "an old one joins", "a b c")
-	finalize := func(r *member.Record) { r.Own.Info.Finalized = 5 }
+	finalize := func(r *memberstate.Record) { r.Own.Info.Finalized = 5 }
 	s.say("a", finalize)
 	s.next()
 	if got := s.View.Finalized(); got != 4 {
 		t.Errorf("version %d is finalized though c does not speak it", got)
 	}
-	s.say("c", func(r *member.Record) { r.Wanted = member.CauseDown })
+	s.say("c", func(r *memberstate.Record) { r.Wanted = member.CauseDown })
 	s.next()
 	s.next()
 	if got := s.View.Finalized(); got != 5 {
@@ -212,7 +213,7 @@ func TestBuilderSkipsDraftWithoutChanges(t *testing.T) {
 	s.next()
 	looked := 0
 	s.say("d", join)
-	s.CanBecomeUp = func(*member.Record) bool { looked++; return false }
+	s.CanBecomeUp = func(*memberstate.Record) bool { looked++; return false }
 	for range 5 {
 		s.want(t, "d is not fit", "")
 	}
@@ -252,7 +253,7 @@ func TestOldViewsAreGarbage(t *testing.T) {
 // tombstone an address.
 func TestMemberAndJoinerAtOneAddress(t *testing.T) {
 	s := lead("a b c")
-	s.say("b", func(r *member.Record) { r.UID, r.Wanted = 2, member.CauseDown })
+	s.say("b", func(r *memberstate.Record) { r.UID, r.Wanted = 2, member.CauseDown })
 	s.want(t, "the member", "a c -b:replaced")
 	s.want(t, "its successor", "a c -b:down")
 }

@@ -3,6 +3,7 @@ package proposal
 import (
 	"slices"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -43,7 +44,7 @@ func (d *draft) shouldVote(i *member.Info) bool { return !i.NonVoting || !d.nonV
 // voters.
 func (d *draft) reassignVotes() bool {
 	shifted, room := false, d.voterCapacity()
-	if !d.nonVotingAllowed && slices.ContainsFunc(d.joiners, func(r *member.Record) bool { return !r.Own.Info.NonVoting }) {
+	if !d.nonVotingAllowed && slices.ContainsFunc(d.joiners, func(r *memberstate.Record) bool { return !r.Own.Info.NonVoting }) {
 		room--
 	}
 	room = min(room, d.View.Voters())

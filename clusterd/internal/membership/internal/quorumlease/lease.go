@@ -8,6 +8,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/detector"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/externallease"
 	"github.com/pando-go/pando/clusterd/internal/membership/internal/viewchain"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -132,7 +133,7 @@ func (l *Lease) length() time.Duration { return l.cfg.Length(len(l.cfg.Views.Dec
 
 // supportedSince returns the newest time since which the voters that answered, with this node, are
 // a quorum of a view; zero if there is none.
-func (l *Lease) supportedSince(v *member.View) time.Time {
+func (l *Lease) supportedSince(v *memberstate.View) time.Time {
 	c := &l.cfg
 	return l.support.Since(c.Clock.Now(), c.Self, v, c.Downing, c.Supporters, c.SupportOf)
 }

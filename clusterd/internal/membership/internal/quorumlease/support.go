@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -14,8 +15,8 @@ import (
 // monitor nodes. The zero Support is ready to use.
 type Support struct {
 	times       []time.Time // of those who support the node and vote, newest first
-	noQuorumIn  *member.View
-	countedView *member.View // the view whose voters were counted last
+	noQuorumIn  *memberstate.View
+	countedView *memberstate.View // the view whose voters were counted last
 	voters      int
 }
 
@@ -26,7 +27,7 @@ func (b *Support) SupporterAdded() { b.noQuorumIn = nil }
 // That is zero without a quorum, and now if self alone is one. answered yields those nodes, sorted
 // by address, with the time of their newest answer. newest returns that time for one node; zero =
 // it never answered.
-func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downing.Strategy, answered iter.Seq2[member.Node, time.Time], newest func(member.Node) time.Time) time.Time {
+func (b *Support) Since(now time.Time, self member.Node, v *memberstate.View, s downing.Strategy, answered iter.Seq2[member.Node, time.Time], newest func(member.Node) time.Time) time.Time {
 	if b.noQuorumIn == v {
 		return time.Time{}
 	}
@@ -69,7 +70,7 @@ func (b *Support) Since(now time.Time, self member.Node, v *member.View, s downi
 }
 
 // collectTimes collects since when each who votes has supported the node.
-func (b *Support) collectTimes(v *member.View, answered iter.Seq2[member.Node, time.Time]) {
+func (b *Support) collectTimes(v *memberstate.View, answered iter.Seq2[member.Node, time.Time]) {
 	b.times = b.times[:0]
 	members := v.Members
 	for n, at := range answered {
@@ -89,7 +90,7 @@ func (b *Support) collectTimes(v *member.View, answered iter.Seq2[member.Node, t
 
 // minSupporters returns how many other voters a quorum of v needs at least. In a large cluster this
 // spares most nodes the quorum check each time a new peer answers.
-func (b *Support) minSupporters(v *member.View, s downing.Strategy) int {
+func (b *Support) minSupporters(v *memberstate.View, s downing.Strategy) int {
 	sized, ok := s.(downing.Sized)
 	if !ok {
 		return 0

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -15,7 +16,7 @@ import (
 func TestSince(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 1))
 	for round := range 2000 {
-		v := &member.View{Number: 1}
+		v := &memberstate.View{Number: 1}
 		for i := range 1 + rng.IntN(9) {
 			v.Members = append(v.Members, member.Entry{
 				Node: member.Node{Address: fmt.Sprintf("n:%d", i+1), UID: 1}, Status: member.Up, UpNumber: uint64(1 + (i*5)%9),

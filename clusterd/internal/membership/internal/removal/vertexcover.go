@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/engine/downing"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -21,7 +22,7 @@ const maxVoterChecks = 1 << 17
 // strategy give the same set on all nodes. The set is empty if no link is broken or no set leaves a
 // quorum. Links with an end outside the view are ignored. Above twelve members the set may not be
 // minimal: it is then chosen greedily, most broken links first.
-func Cover(v *member.View, links []downing.Link, s downing.Strategy) []member.Node {
+func Cover(v *memberstate.View, links []downing.Link, s downing.Strategy) []member.Node {
 	g := newGraph(v, links)
 	if len(g.edges) == 0 {
 		return nil
@@ -66,7 +67,7 @@ type graph struct {
 	pruning bool     // a cover was found that leaves no quorum
 }
 
-func newGraph(v *member.View, links []downing.Link) *graph {
+func newGraph(v *memberstate.View, links []downing.Link) *graph {
 	g := &graph{}
 	age := func(n member.Node) uint64 { return v.Find(n).UpNumber }
 	for _, l := range links {

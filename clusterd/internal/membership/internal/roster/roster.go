@@ -7,12 +7,13 @@ import (
 	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Roster joins a view with the facts. It is a value that sees later changes of the facts.
 type Roster struct {
-	View  *member.View // the newest decided one
+	View  *memberstate.View // the newest decided one
 	Facts *gossip.Table
 }
 
@@ -25,7 +26,7 @@ func (r Roster) At(address string) (n member.Node, present bool) {
 // Resolve is [Roster.At] for a caller that has the entry and the record of the address; either may
 // be nil. A member that an undecided view removes is still returned, since its acknowledgement may
 // be needed.
-func (r Roster) Resolve(m *member.Entry, f *member.Record) (n member.Node, present bool) {
+func (r Roster) Resolve(m *member.Entry, f *memberstate.Record) (n member.Node, present bool) {
 	switch {
 	case f != nil && f.Live() && (m == nil || f.UID > m.UID):
 		if r.View.WasRemovedGiven(m, f.Node) {
@@ -51,20 +52,20 @@ func (r Roster) All() iter.Seq2[member.Node, bool] {
 
 // ByAddress yields, sorted by address, what the view and the facts have of each address: an entry,
 // a record, or both.
-func (r Roster) ByAddress() iter.Seq2[*member.Entry, *member.Record] {
-	return member.Pairs(r.View.Members, r.Facts.Records(), func(m *member.Entry, f *member.Record) int {
+func (r Roster) ByAddress() iter.Seq2[*member.Entry, *memberstate.Record] {
+	return member.Pairs(r.View.Members, r.Facts.Records(), func(m *member.Entry, f *memberstate.Record) int {
 		return member.CompareAddress(m.Address, f.Address)
 	})
 }
 
 // IsJoiner reports whether the record, if there is one, is of somebody who is in no decided view; m
 // is what the view has at that address, or nil.
-func (r Roster) IsJoiner(m *member.Entry, f *member.Record) bool {
+func (r Roster) IsJoiner(m *member.Entry, f *memberstate.Record) bool {
 	return f != nil && f.Live() && (m == nil || m.UID != f.UID) && !r.View.WasRemovedGiven(m, f.Node)
 }
 
 // Joining is [Roster.IsJoiner] for a caller that has only the record.
-func (r Roster) Joining(f *member.Record) bool { return r.IsJoiner(r.View.At(f.Address), f) }
+func (r Roster) Joining(f *memberstate.Record) bool { return r.IsJoiner(r.View.At(f.Address), f) }
 
 // ChangesPending reports whether a node is joining or leaving, or has changed its Info in a way
 // that a view must record.
@@ -77,7 +78,7 @@ func (r Roster) ChangesPending() bool {
 	return false
 }
 
-func (r Roster) changePending(m *member.Entry, f *member.Record) bool {
+func (r Roster) changePending(m *member.Entry, f *memberstate.Record) bool {
 	switch {
 	case m != nil && m.Status != member.Up:
 		return true
@@ -94,7 +95,7 @@ func (r Roster) changePending(m *member.Entry, f *member.Record) bool {
 
 // requestsExit reports whether a record asks for the node's removal, its leave or a cluster
 // shutdown.
-func requestsExit(f *member.Record) bool { return f.Wanted != 0 || f.Own.Leaving || f.Own.Halt }
+func requestsExit(f *memberstate.Record) bool { return f.Wanted != 0 || f.Own.Leaving || f.Own.Halt }
 
 // SamePlacement reports whether two Infos are equal in all that placement uses.
 func SamePlacement(a, b *member.Info) bool {
@@ -110,7 +111,7 @@ func (r Roster) RemovalCause(n member.Node) member.Cause {
 }
 
 // Record returns the record of n, nil for none.
-func (r Roster) Record(n member.Node) *member.Record {
+func (r Roster) Record(n member.Node) *memberstate.Record {
 	if f := r.Facts.Record(n.Address); f != nil && f.Node == n {
 		return f
 	}
@@ -119,7 +120,7 @@ func (r Roster) Record(n member.Node) *member.Record {
 
 // Tombstone returns a tombstone that covers n; a zero one if n was not removed
 // as far as a decided view tells.
-func (r Roster) Tombstone(n member.Node) member.Tombstone {
+func (r Roster) Tombstone(n member.Node) memberstate.Tombstone {
 	if t := r.View.Tombstone(n.Address); t != nil && t.UID >= n.UID {
 		return *t
 	}
@@ -127,9 +128,9 @@ func (r Roster) Tombstone(n member.Node) member.Tombstone {
 	switch {
 	case f == nil:
 	case f.UID == n.UID && !f.Live():
-		return member.Tombstone{Node: n, View: f.Removed, Cause: f.Wanted}
+		return memberstate.Tombstone{Node: n, View: f.Removed, Cause: f.Wanted}
 	case f.UID > n.UID:
-		return member.Tombstone{Node: n, View: r.View.Number, Cause: member.CauseReplaced}
+		return memberstate.Tombstone{Node: n, View: r.View.Number, Cause: member.CauseReplaced}
 	}
-	return member.Tombstone{}
+	return memberstate.Tombstone{}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/internal/membership/gossip"
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -34,7 +35,7 @@ func (p place) wantUID() uint64 {
 func TestResolve(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	for round := range 500 {
-		v, facts, want := &member.View{Number: 1}, &gossip.Table{}, map[string]uint64{}
+		v, facts, want := &memberstate.View{Number: 1}, &gossip.Table{}, map[string]uint64{}
 		for i := range 12 {
 			p := place{record: r.Uint64N(4), dead: r.IntN(3) == 0}
 			if r.IntN(2) == 0 {
@@ -47,10 +48,10 @@ func TestResolve(t *testing.T) {
 				v.Members = append(v.Members, member.Entry{Node: n, Status: member.Up})
 			}
 			if n.UID = p.tombstone; n.UID != 0 {
-				v.Removed = append(v.Removed, member.Tombstone{Node: n, View: 1})
+				v.Removed = append(v.Removed, memberstate.Tombstone{Node: n, View: 1})
 			}
 			if n.UID = p.record; n.UID != 0 {
-				f := &member.Record{Node: n}
+				f := &memberstate.Record{Node: n}
 				if p.dead {
 					f.Removed, f.Wanted = 1, member.CauseDown
 				}
@@ -81,23 +82,23 @@ func TestResolve(t *testing.T) {
 // wants makes it busy.
 func TestChangesPending(t *testing.T) {
 	n := member.Node{Address: "a:1", UID: 1}
-	v := &member.View{Number: 1, Members: []member.Entry{{Node: n, Status: member.Up}}}
+	v := &memberstate.View{Number: 1, Members: []member.Entry{{Node: n, Status: member.Up}}}
 	for _, c := range []struct {
 		name   string
-		change func(*member.Record)
+		change func(*memberstate.Record)
 		busy   bool
 	}{
-		{"rest", func(*member.Record) {}, false},
-		{"leaving", func(r *member.Record) { r.Own.Leaving = true }, true},
-		{"wanted out", func(r *member.Record) { r.Wanted = member.CauseDown }, true},
-		{"shutdown", func(r *member.Record) { r.Own.Halt = true }, true},
-		{"another zone", func(r *member.Record) { r.Own.Info.Zone = "b" }, true},
-		{"another version", func(r *member.Record) { r.Own.Info.Version = "2" }, false},
-		{"no vote wanted", func(r *member.Record) { r.Own.Info.NonVoting = true }, true},
-		{"joins", func(r *member.Record) { r.Address = "b:1" }, true},
-		{"another process", func(r *member.Record) { r.UID = 2 }, true},
+		{"rest", func(*memberstate.Record) {}, false},
+		{"leaving", func(r *memberstate.Record) { r.Own.Leaving = true }, true},
+		{"wanted out", func(r *memberstate.Record) { r.Wanted = member.CauseDown }, true},
+		{"shutdown", func(r *memberstate.Record) { r.Own.Halt = true }, true},
+		{"another zone", func(r *memberstate.Record) { r.Own.Info.Zone = "b" }, true},
+		{"another version", func(r *memberstate.Record) { r.Own.Info.Version = "2" }, false},
+		{"no vote wanted", func(r *memberstate.Record) { r.Own.Info.NonVoting = true }, true},
+		{"joins", func(r *memberstate.Record) { r.Address = "b:1" }, true},
+		{"another process", func(r *memberstate.Record) { r.UID = 2 }, true},
 	} {
-		r, facts := &member.Record{Node: n}, &gossip.Table{}
+		r, facts := &memberstate.Record{Node: n}, &gossip.Table{}
 		c.change(r)
 		facts.MergeRecord(r)
 		if got := (Roster{v, facts}).ChangesPending(); got != c.busy {

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/clusterd/internal/membership/message"
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // age tells when a view was learnt to be decided, here or by a member before this one.
@@ -78,5 +78,5 @@ func (c *Chain) Prunable(now time.Time, keep time.Duration) bool {
 		return false
 	}
 	lowWatermark := c.LowWatermark(now, keep)
-	return lowWatermark > v.Floor && slices.ContainsFunc(v.Removed, func(t member.Tombstone) bool { return t.View <= lowWatermark })
+	return lowWatermark > v.Floor && slices.ContainsFunc(v.Removed, func(t memberstate.Tombstone) bool { return t.View <= lowWatermark })
 }

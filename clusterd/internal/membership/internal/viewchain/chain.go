@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -14,16 +15,16 @@ import (
 //
 // because a proposal comes with the decided view before it.
 type Chain struct {
-	Promised      member.Term  // no lower term is acknowledged
-	Ballot        member.Term  // under which Acked was acknowledged, while it is undecided
-	Acked         *member.View // the newest view acknowledged or known decided
-	Decided       *member.View // the newest view known decided
-	Active        *member.View // the newest view known active; nil = none yet
-	DecidedAt     time.Time    // when this node learnt that Decided is decided
-	PrevDecidedAt time.Time    // the same for the decided view before it
+	Promised      memberstate.Term  // no lower term is acknowledged
+	Ballot        memberstate.Term  // under which Acked was acknowledged, while it is undecided
+	Acked         *memberstate.View // the newest view acknowledged or known decided
+	Decided       *memberstate.View // the newest view known decided
+	Active        *memberstate.View // the newest view known active; nil = none yet
+	DecidedAt     time.Time         // when this node learnt that Decided is decided
+	PrevDecidedAt time.Time         // the same for the decided view before it
 
-	cachedPatch *member.Patch // the last difference between two views that came in or went out; nil = none
-	ages        []age         // when views were learnt to be decided, oldest first
+	cachedPatch *memberstate.Patch // the last difference between two views that came in or went out; nil = none
+	ages        []age              // when views were learnt to be decided, oldest first
 }
 
 // ActiveNumber returns the number of the newest active view, 0 for none.
@@ -48,7 +49,7 @@ func (c *Chain) Removes(n member.Node) bool {
 
 // Compare orders the newest view here and the one that another node acknowledged under a
 // ballot. Until a number is decided it may have several contents, which their ballots order.
-func (c *Chain) Compare(number uint64, ballot member.Term) int {
+func (c *Chain) Compare(number uint64, ballot memberstate.Term) int {
 	if c.Acked.Number != number || c.Acked == c.Decided {
 		return cmp.Compare(c.Acked.Number, number)
 	}
@@ -56,7 +57,7 @@ func (c *Chain) Compare(number uint64, ballot member.Term) int {
 }
 
 // Acknowledge takes a proposal as the newest view, and reports whether it is another one.
-func (c *Chain) Acknowledge(v *member.View, ballot member.Term) bool {
+func (c *Chain) Acknowledge(v *memberstate.View, ballot memberstate.Term) bool {
 	c.Promised, c.Ballot = ballot, ballot
 	former := c.Acked
 	c.Acked = v
@@ -65,14 +66,14 @@ func (c *Chain) Acknowledge(v *member.View, ballot member.Term) bool {
 
 // Learn takes a view that is known to be decided, and reports whether it is a newer one. keep is
 // the lifetime of tombstones, and so of the view's age.
-func (c *Chain) Learn(v *member.View, now time.Time, keep time.Duration) bool {
+func (c *Chain) Learn(v *memberstate.View, now time.Time, keep time.Duration) bool {
 	if c.Decided != nil && v.Number <= c.Decided.Number {
 		return false
 	}
 	c.Decided = v
 	c.PrevDecidedAt, c.DecidedAt = c.DecidedAt, now
 	if c.Acked == nil || c.Acked.Number <= v.Number {
-		c.Acked, c.Ballot = v, member.Term{}
+		c.Acked, c.Ballot = v, memberstate.Term{}
 	}
 	c.recordAge(v.Number, now, keep)
 	return true

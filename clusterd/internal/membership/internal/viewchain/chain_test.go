@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/internal/membership/memberstate"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -15,13 +16,13 @@ var (
 )
 
 // view returns view n, with b in every second one.
-func view(n uint64) *member.View {
-	v := &member.View{Number: n, Term: member.Term{Counter: n, Leader: a}, NextUp: 3}
+func view(n uint64) *memberstate.View {
+	v := &memberstate.View{Number: n, Term: memberstate.Term{Counter: n, Leader: a}, NextUp: 3}
 	v.Members = []member.Entry{{Node: a, Status: member.Up, UpNumber: 1}}
 	if n%2 == 0 {
 		v.Members = append(v.Members, member.Entry{Node: b, Status: member.Up, UpNumber: 2})
 	} else {
-		v.Removed = []member.Tombstone{{Node: b, View: n}}
+		v.Removed = []memberstate.Tombstone{{Node: b, View: n}}
 	}
 	return v
 }
@@ -37,7 +38,7 @@ func TestViewsStayInOrder(t *testing.T) {
 			number := c.Decided.Number + uint64(rng.IntN(3))
 			switch rng.IntN(3) {
 			case 0:
-				c.Acknowledge(view(c.Decided.Number+1), member.Term{Counter: number})
+				c.Acknowledge(view(c.Decided.Number+1), memberstate.Term{Counter: number})
 			case 1:
 				if newer := number > c.Decided.Number; c.Learn(view(number), now, time.Hour) != newer {
 					t.Fatalf("seed %d: view %d after %d: want newer %v", seed, number, c.Decided.Number, newer)
@@ -59,7 +60,7 @@ func TestRemoves(t *testing.T) {
 	if c.Removes(b) {
 		t.Error("removed by the decided view, which lists it")
 	}
-	if c.Acknowledge(view(3), member.Term{Counter: 3}); !c.Removes(b) || c.Removes(a) {
+	if c.Acknowledge(view(3), memberstate.Term{Counter: 3}); !c.Removes(b) || c.Removes(a) {
 		t.Error("want b alone removed by the acknowledged view")
 	}
 }

@@ -1,9 +1,10 @@
-package member
+package memberstate
 
 import (
 	"errors"
 	"fmt"
-	"slices"
+
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // Patch is the difference between a view and the one before it. Broadcasts carry patches, so their
@@ -16,7 +17,7 @@ type Patch struct {
 	// Gone lists, sorted, the addresses that have no member any more.
 	Gone []string
 	// Members lists, sorted by address, the entries that are new or changed.
-	Members []Entry
+	Members []member.Entry
 	// Forgotten lists, sorted, the addresses that have no tombstone any more.
 	Forgotten []string
 	// Removed lists, sorted by address, the tombstones that are new or changed.
@@ -75,19 +76,12 @@ func (p *Patch) Names(v *View) bool {
 	return v != nil && v.Number == p.Head.Number && v.Term == p.Head.Term
 }
 
-func addressOfEntry(e *Entry) string         { return e.Address }
+func addressOfEntry(e *member.Entry) string  { return e.Address }
 func addressOfTombstone(t *Tombstone) string { return t.Address }
 
-func equalEntry(a, b *Entry) bool {
+func equalEntry(a, b *member.Entry) bool {
 	return a.Node == b.Node && a.Status == b.Status && a.UpNumber == b.UpNumber && a.Cause == b.Cause &&
-		a.Info.equal(&b.Info)
-}
-
-// equal spares most comparisons: the lists of an unchanged Info are shared.
-func (i *Info) equal(o *Info) bool {
-	return i.Zone == o.Zone && i.Version == o.Version && i.Speaks() == o.Speaks() && i.finalized() == o.finalized() &&
-		i.NonVoting == o.NonVoting && i.Leaving == o.Leaving && i.Voteless == o.Voteless && slices.Equal(i.Roles, o.Roles) &&
-		slices.Equal(i.Kinds, o.Kinds) && slices.Equal(i.Meta, o.Meta)
+		a.Info.Equal(&b.Info)
 }
 
 // diff compares two lists sorted by address.

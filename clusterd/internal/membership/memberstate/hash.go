@@ -1,4 +1,4 @@
-package member
+package memberstate
 
 import "github.com/cespare/xxhash/v2"
 

@@ -1,11 +1,15 @@
-package member
+package memberstate
 
-import "cmp"
+import (
+	"cmp"
+
+	"github.com/pando-go/pando/seedjoin/member"
+)
 
 // Term orders leaders. No two leaders ever have the same term.
 type Term struct {
-	Counter uint64 // 0 if there has been no leader yet
-	Leader  Node   // the node that started the term
+	Counter uint64      // 0 if there has been no leader yet
+	Leader  member.Node // the node that started the term
 }
 
 // Compare orders terms by counter, then by leader.
@@ -16,9 +20,9 @@ func (t Term) Compare(o Term) int {
 // View is a decided or proposed list of members. The views of a cluster are numbered consecutively,
 // and only one view is ever decided for each number.
 type View struct {
-	Number  uint64  // starts at 1 when the cluster forms; 0 means no view
-	Term    Term    // term of the leader that created it; a later leader may propose it again unchanged
-	Members []Entry // sorted by address: Up, Leaving, Exiting and Down
+	Number  uint64         // starts at 1 when the cluster forms; 0 means no view
+	Term    Term           // term of the leader that created it; a later leader may propose it again unchanged
+	Members []member.Entry // sorted by address: Up, Leaving, Exiting and Down
 
 	// Removed lists, sorted by address, the tombstones of views above Floor, except at addresses
 	// that a member uses now. So even a node that skipped views knows every UID that must not
@@ -37,21 +41,9 @@ type View struct {
 	Shutdown bool
 }
 
-// Entry is one member of a view.
-type Entry struct {
-	Node
-	Status   Status // Up to Down
-	UpNumber uint64 // grows in the order in which members became Up; never changes
-	Cause    Cause  // why the member is being removed; 0 if it is not
-	Info     Info   // as it was when the view was written
-}
-
-// Votes reports whether the member is a voter: it is Up or Leaving, and not [Info.Voteless].
-func (e *Entry) Votes() bool { return e.Status.Hosts() && !e.Info.Voteless }
-
 // Tombstone records the removal of a member.
 type Tombstone struct {
-	Node
-	View  uint64 // number of the view that removed it
-	Cause Cause  // why it was removed
+	member.Node
+	View  uint64       // number of the view that removed it
+	Cause member.Cause // why it was removed
 }

@@ -1,4 +1,4 @@
-package member
+package memberstate
 
 import (
 	"errors"
@@ -6,12 +6,14 @@ import (
 	"iter"
 	"slices"
 	"sort"
+
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // At returns the entry at an address, or nil. It is called for every message, so it avoids copying
 // entries.
-func (v *View) At(address string) *Entry {
-	i := sort.Search(len(v.Members), func(i int) bool { return CompareAddress(v.Members[i].Address, address) >= 0 })
+func (v *View) At(address string) *member.Entry {
+	i := sort.Search(len(v.Members), func(i int) bool { return member.CompareAddress(v.Members[i].Address, address) >= 0 })
 	if i == len(v.Members) || v.Members[i].Address != address {
 		return nil
 	}
@@ -19,12 +21,12 @@ func (v *View) At(address string) *Entry {
 }
 
 // After returns the members from n on, in the view's order.
-func (v *View) After(n Node) []Entry {
+func (v *View) After(n member.Node) []member.Entry {
 	return v.Members[sort.Search(len(v.Members), func(i int) bool { return v.Members[i].Node.Compare(n) >= 0 }):]
 }
 
 // Find returns the entry of an incarnation, or nil.
-func (v *View) Find(n Node) *Entry {
+func (v *View) Find(n member.Node) *member.Entry {
 	if e := v.At(n.Address); e != nil && e.UID == n.UID {
 		return e
 	}
@@ -33,22 +35,22 @@ func (v *View) Find(n Node) *Entry {
 
 // Beside yields the entries of two views in pairs, sorted by address. If only one view has an entry
 // at an address, the other element is nil.
-func Beside(a, b *View) iter.Seq2[*Entry, *Entry] {
+func Beside(a, b *View) iter.Seq2[*member.Entry, *member.Entry] {
 	return pairByAddress(a.Members, b.Members, addressOfEntry)
 }
 
 func pairByAddress[T any](a, b []T, address func(*T) string) iter.Seq2[*T, *T] {
-	return Pairs(a, Each(b), func(x, y *T) int { return CompareAddress(address(x), address(y)) })
+	return member.Pairs(a, member.Each(b), func(x, y *T) int { return member.CompareAddress(address(x), address(y)) })
 }
 
 // Votes reports whether n is one of the view's voters.
-func (v *View) Votes(n Node) bool {
+func (v *View) Votes(n member.Node) bool {
 	e := v.Find(n)
 	return e != nil && e.Votes()
 }
 
 // Hosts reports whether n is a member of the view that may host entities, whether or not it votes.
-func (v *View) Hosts(n Node) bool {
+func (v *View) Hosts(n member.Node) bool {
 	e := v.Find(n)
 	return e != nil && e.Status.Hosts()
 }
@@ -67,7 +69,7 @@ func (v *View) Voters() int {
 // Tombstone returns the view's tombstone at an address, or nil.
 func (v *View) Tombstone(address string) *Tombstone {
 	i, ok := slices.BinarySearchFunc(v.Removed, address, func(t Tombstone, a string) int {
-		return CompareAddress(t.Address, a)
+		return member.CompareAddress(t.Address, a)
 	})
 	if !ok {
 		return nil
@@ -77,11 +79,11 @@ func (v *View) Tombstone(address string) *Tombstone {
 
 // WasRemoved reports whether the view shows that n was removed. It then has a tombstone of n, or a
 // later incarnation as a tombstone or a member.
-func (v *View) WasRemoved(n Node) bool { return v.WasRemovedGiven(v.At(n.Address), n) }
+func (v *View) WasRemoved(n member.Node) bool { return v.WasRemovedGiven(v.At(n.Address), n) }
 
 // WasRemovedGiven is like [View.WasRemoved] for a caller that has already looked up the entry e at
 // the address of n. e is nil if there is no such entry.
-func (v *View) WasRemovedGiven(e *Entry, n Node) bool {
+func (v *View) WasRemovedGiven(e *member.Entry, n member.Node) bool {
 	if e != nil {
 		return e.UID > n.UID // no address has both a member and a tombstone
 	}
@@ -93,7 +95,7 @@ func (v *View) WasRemovedGiven(e *Entry, n Node) bool {
 const maxNumber = 1 << 62
 
 // Validate returns the first error that it finds in a received view, which must not be nil. It
-// checks the invariants that the view's methods and package engine rely on.
+// checks the invariants that the view's methods and package membership rely on.
 func (v *View) Validate() error {
 	switch {
 	case v == nil:
@@ -107,10 +109,10 @@ func (v *View) Validate() error {
 		if err := e.Node.Validate(); err != nil {
 			return err
 		}
-		if e.Status < Up || e.Status > Down {
+		if e.Status < member.Up || e.Status > member.Down {
 			return fmt.Errorf("member: %s is %s in view %d", e.Node, e.Status, v.Number)
 		}
-		if i > 0 && CompareAddress(v.Members[i-1].Address, e.Address) >= 0 {
+		if i > 0 && member.CompareAddress(v.Members[i-1].Address, e.Address) >= 0 {
 			return fmt.Errorf("member: view %d is out of order at %s", v.Number, e.Node)
 		}
 		if e.UpNumber == 0 || e.UpNumber >= v.NextUp {
@@ -128,7 +130,7 @@ func (v *View) validateRemoved() error {
 		if t.View == 0 || t.View > v.Number {
 			return fmt.Errorf("member: view %d says %s was removed in view %d", v.Number, t.Node, t.View)
 		}
-		if i > 0 && CompareAddress(v.Removed[i-1].Address, t.Address) >= 0 {
+		if i > 0 && member.CompareAddress(v.Removed[i-1].Address, t.Address) >= 0 {
 			return fmt.Errorf("member: view %d is out of order at the removed %s", v.Number, t.Node)
 		}
 		if v.At(t.Address) != nil {

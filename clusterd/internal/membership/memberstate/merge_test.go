@@ -1,4 +1,4 @@
-package member
+package memberstate
 
 import (
 	"bytes"
@@ -6,13 +6,14 @@ import (
 	"math/rand/v2"
 	"testing"
 	"testing/quick"
-	"time"
+
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // randomRecord draws from few values, so that ties are frequent.
 func randomRecord(r *rand.Rand) *Record {
 	rec := &Record{
-		Node:     Node{Address: "a:1", UID: 1 + r.Uint64N(3)},
+		Node:     member.Node{Address: "a:1", UID: 1 + r.Uint64N(3)},
 		Accepted: r.Uint64N(3),
 		Own: Own{
 			Version: r.Uint64N(3),
@@ -22,7 +23,7 @@ func randomRecord(r *rand.Rand) *Record {
 			Halt:    r.IntN(2) == 0,
 			Info:    randomInfo(r),
 		},
-		Wanted: Cause(r.IntN(6)),
+		Wanted: member.Cause(r.IntN(6)),
 		Weakly: r.IntN(2) == 0,
 	}
 	if r.IntN(4) == 0 {
@@ -32,13 +33,13 @@ func randomRecord(r *rand.Rand) *Record {
 	return rec
 }
 
-func randomInfo(r *rand.Rand) Info {
-	var i Info
+func randomInfo(r *rand.Rand) member.Info {
+	var i member.Info
 	if r.IntN(2) == 0 {
 		i.Roles = []string{"r" + fmt.Sprint(r.IntN(2))}
 	}
 	if r.IntN(2) == 0 {
-		i.Meta = []Pair{{"http", fmt.Sprint(r.IntN(2))}}
+		i.Meta = []member.Pair{{"http", fmt.Sprint(r.IntN(2))}}
 	}
 	if r.IntN(2) == 0 {
 		i.Kinds = []string{"room"}
@@ -92,57 +93,12 @@ func TestMergeNeverGoesBack(t *testing.T) {
 }
 
 func TestMergeReturnsItsArgument(t *testing.T) {
-	old := &Record{Node: Node{"a:1", 1}, Own: Own{Version: 1}}
-	young := &Record{Node: Node{"a:1", 1}, Own: Own{Version: 2}}
+	old := &Record{Node: member.Node{"a:1", 1}, Own: Own{Version: 1}}
+	young := &Record{Node: member.Node{"a:1", 1}, Own: Own{Version: 2}}
 	if got := Merge(old, young); got != young {
 		t.Errorf("got %p, want the newer record %p itself", got, young)
 	}
 	if got := Merge(young, old); got != young {
 		t.Errorf("got %p, want the newer record %p itself", got, young)
-	}
-}
-
-func TestNextUIDGrows(t *testing.T) {
-	now := time.UnixMilli(1_700_000_000_000)
-	first := NextUID(now, 0, 5)
-	if got, want := first>>20, uint64(now.UnixMilli()); got != want {
-		t.Errorf("got milliseconds %d, want %d", got, want)
-	}
-	if got := NextUID(now.Add(-time.Hour), first, 0); got <= first {
-		t.Errorf("got %d after %d with the clock set back", got, first)
-	}
-	if got := NextUID(now, first, 0); got <= first {
-		t.Errorf("got %d after %d in the same millisecond", got, first)
-	}
-}
-
-func TestCompareAddress(t *testing.T) {
-	// A port that is no number orders before all numbers.
-	ordered := []string{"", "a", "a:x", "a:9", "a:10", "b:1", "nonsense"}
-	for i, a := range ordered {
-		for j, b := range ordered {
-			got := CompareAddress(a, b)
-			if (got < 0) != (i < j) || (got > 0) != (i > j) {
-				t.Errorf("CompareAddress(%q, %q): got %d, want the sign of %d", a, b, got, i-j)
-			}
-		}
-	}
-}
-
-// TestCompareAddressAgainstTheSlowPath compares the quick way with the plain one.
-func TestCompareAddressAgainstTheSlowPath(t *testing.T) {
-	r := rand.New(rand.NewPCG(3, 3))
-	draw := func() string {
-		var b []byte
-		for range r.IntN(9) {
-			b = append(b, "ab.:::-+0012789"[r.IntN(15)])
-		}
-		return string(b)
-	}
-	for range 200_000 {
-		a, b := draw(), draw()
-		if got, want := CompareAddress(a, b), compareAddressSlow(a, b); got != want {
-			t.Fatalf("CompareAddress(%q, %q): got %d, want %d", a, b, got, want)
-		}
 	}
 }

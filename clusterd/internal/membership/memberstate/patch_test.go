@@ -1,21 +1,23 @@
-package member
+package memberstate
 
 import (
 	"fmt"
 	"math/rand/v2"
 	"reflect"
 	"testing"
+
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func randomView(r *rand.Rand, number uint64) *View {
 	v := &View{Number: number, Term: Term{Counter: r.Uint64N(3) + 1}, NextUp: 100, Floor: r.Uint64N(2), Open: r.IntN(2) == 0}
 	for i := range 12 {
-		n := Node{Address: fmt.Sprintf("h:%d", i+1), UID: 1 + r.Uint64N(2)}
+		n := member.Node{Address: fmt.Sprintf("h:%d", i+1), UID: 1 + r.Uint64N(2)}
 		switch r.IntN(3) {
 		case 0:
-			v.Members = append(v.Members, Entry{Node: n, Status: Up + Status(r.IntN(2)), UpNumber: 1 + r.Uint64N(3), Info: randomInfo(r)})
+			v.Members = append(v.Members, member.Entry{Node: n, Status: member.Up + member.Status(r.IntN(2)), UpNumber: 1 + r.Uint64N(3), Info: randomInfo(r)})
 		case 1:
-			v.Removed = append(v.Removed, Tombstone{Node: n, View: 1, Cause: Cause(1 + r.IntN(3))})
+			v.Removed = append(v.Removed, Tombstone{Node: n, View: 1, Cause: member.Cause(1 + r.IntN(3))})
 		}
 	}
 	return v
@@ -51,12 +53,12 @@ func TestPatchIsTheDifference(t *testing.T) {
 func TestPatchCostsWhatChanges(t *testing.T) {
 	base := &View{Number: 1, NextUp: 10_001}
 	for i := range 1000 {
-		base.Members = append(base.Members, Entry{Node: Node{fmt.Sprintf("h:%d", i+1), 1}, Status: Up, UpNumber: uint64(i) + 1})
+		base.Members = append(base.Members, member.Entry{Node: member.Node{fmt.Sprintf("h:%d", i+1), 1}, Status: member.Up, UpNumber: uint64(i) + 1})
 	}
 	next := *base
 	next.Number = 2
-	next.Members = append([]Entry(nil), base.Members[:999]...)
-	next.Members[5].Status = Leaving
+	next.Members = append([]member.Entry(nil), base.Members[:999]...)
+	next.Members[5].Status = member.Leaving
 	p := Diff(base, &next)
 	if len(p.Members) != 1 || len(p.Gone) != 1 || p.Gone[0] != "h:1000" {
 		t.Errorf("got %d entries and %v gone, want one of each", len(p.Members), p.Gone)
@@ -71,7 +73,7 @@ func TestPatchRefuses(t *testing.T) {
 		"another base":  func(p *Patch) { p.Base++ },
 		"another term":  func(p *Patch) { p.BaseTerm.Counter++ },
 		"no voter left": func(p *Patch) { p.Gone = []string{"h:1", "h:2", "h:3"} },
-		"out of order":  func(p *Patch) { p.Members = []Entry{next.Members[1], next.Members[0]} },
+		"out of order":  func(p *Patch) { p.Members = []member.Entry{next.Members[1], next.Members[0]} },
 	} {
 		p := *good
 		p.from, p.to = nil, nil
