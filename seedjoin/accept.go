@@ -53,7 +53,7 @@ func (m *Machine) refusalFor(from member.Node, j Join) (Refusal, bool) {
 	if !m.mayAdmit() {
 		return Refusal{Code: AskAnother, Text: m.whyNotAdmitting()}, true
 	}
-	if v := m.clusterVersions(); !j.Versions.Meets(v) {
+	if v := m.clusterVersions(); !j.Versions.meets(v) {
 		return Refusal{Code: WrongVersion, Text: versionMismatchText(j.Versions, v)}, true
 	}
 	if faults := j.Stores.Differ(m.stores); faults != "" {

@@ -170,25 +170,25 @@ func (m *Machine) checkInput(in Input) error {
 		return nil
 	case Seeds:
 		if !m.cfg.Symmetric {
-			return ErrFixedSeeds
+			return errFixedSeeds
 		}
 		return nil
 	}
-	return fmt.Errorf("%w: %T", ErrUnknownInput, in)
+	return fmt.Errorf("%w: %T", errUnknownInput, in)
 }
 
 func (m *Machine) checkMessage(msg *Message) error {
 	switch {
 	case msg == nil, msg.From.Address == "", msg.From.UID == 0, msg.Body == nil:
-		return ErrMalformed
+		return errMalformed
 	case msg.To.UID != 0 && msg.To.UID != m.cfg.Self.UID:
-		return fmt.Errorf("%w: %s", ErrMisaddressed, msg.To)
+		return fmt.Errorf("%w: %s", errMisaddressed, msg.To)
 	}
 	switch msg.Body.(type) {
 	case Probe, Answer, Join, Refusal, Invite, Look, Reached, Yielding:
 		return nil
 	}
-	return fmt.Errorf("%w: body %T", ErrUnknownInput, msg.Body)
+	return fmt.Errorf("%w: body %T", errUnknownInput, msg.Body)
 }
 
 func (m *Machine) advance(now time.Time) {

@@ -39,12 +39,12 @@ func TestStepRefuses(t *testing.T) {
 		in   Input
 		want error
 	}{
-		{"nil message", (*Message)(nil), ErrMalformed},
-		{"no sender", &Message{To: self, Body: probe}, ErrMalformed},
-		{"no body", &Message{From: from, To: self}, ErrMalformed},
-		{"another incarnation", &Message{From: from, To: member.Node{Address: a, UID: 4}, Body: probe}, ErrMisaddressed},
-		{"a pointer for a body", &Message{From: from, To: self, Body: &probe}, ErrUnknownInput},
-		{"no input", nil, ErrUnknownInput},
+		{"nil message", (*Message)(nil), errMalformed},
+		{"no sender", &Message{To: self, Body: probe}, errMalformed},
+		{"no body", &Message{From: from, To: self}, errMalformed},
+		{"another incarnation", &Message{From: from, To: member.Node{Address: a, UID: 4}, Body: probe}, errMisaddressed},
+		{"a pointer for a body", &Message{From: from, To: self, Body: &probe}, errUnknownInput},
+		{"no input", nil, errUnknownInput},
 	}
 	for _, tc := range cases {
 		t.Run(tc.name, func(t *testing.T) {

@@ -136,8 +136,8 @@ func TestReplaceSeeds(t *testing.T) {
 		t.Errorf("got %d seeds of %d contacts, want at most %d", p.m.numSeeds, len(p.m.contacts), MaxSeeds)
 	}
 	fixed := newSolo(t, a, a, b)
-	if err := fixed.Step(fixed.at, Seeds{Addresses: abc}); !errors.Is(err, ErrFixedSeeds) {
-		t.Errorf("without Symmetric: got %v, want %v", err, ErrFixedSeeds)
+	if err := fixed.Step(fixed.at, Seeds{Addresses: abc}); !errors.Is(err, errFixedSeeds) {
+		t.Errorf("without Symmetric: got %v, want %v", err, errFixedSeeds)
 	}
 }
 

@@ -11,8 +11,8 @@ import (
 // Versions is an inclusive range of protocol versions.
 type Versions struct{ Min, Max uint32 }
 
-// Meets reports whether the two ranges overlap.
-func (v Versions) Meets(o Versions) bool { return v.Min <= o.Max && o.Min <= v.Max }
+// meets reports whether the two ranges overlap.
+func (v Versions) meets(o Versions) bool { return v.Min <= o.Max && o.Min <= v.Max }
 
 // String returns the range as it is shown to an operator.
 func (v Versions) String() string {
