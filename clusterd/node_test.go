@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/internal/node/harness"
 	"github.com/pando-go/pando/remote/memnet"
 	"github.com/pando-go/pando/seedjoin/discovery"
 	"github.com/pando-go/pando/seedjoin/member"

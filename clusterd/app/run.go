@@ -17,7 +17,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/backend/raft/layout"
-	"github.com/pando-go/pando/clusterd/internal/sandbox"
+	"github.com/pando-go/pando/clusterd/internal/node/sandbox"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/store/datadir"

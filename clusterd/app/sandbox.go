@@ -6,7 +6,7 @@ import (
 	"errors"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/sandbox"
+	"github.com/pando-go/pando/clusterd/internal/node/sandbox"
 )
 
 // sandboxShards is low because idle shards cost CPU time in virtual time.

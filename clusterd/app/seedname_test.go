@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/internal/node/harness"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/remote/memnet"
 )

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/sandbox"
+	"github.com/pando-go/pando/clusterd/internal/node/sandbox"
 )
 
 // browser is the address of the clients from [Kit.HTTPClient].

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/internal/harness"
+	"github.com/pando-go/pando/clusterd/internal/node/harness"
 	"github.com/pando-go/pando/clusterd/store"
 	"github.com/pando-go/pando/mailbox"
 	"github.com/pando-go/pando/remote/memnet"

@@ -10,11 +10,11 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities/codec"
+	"github.com/pando-go/pando/clusterd/internal/entities/rawstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck"
 	"github.com/pando-go/pando/clusterd/internal/entities/typecheck/shape"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
-	"github.com/pando-go/pando/clusterd/internal/rawstate"
 )
 
 func init() {

@@ -9,7 +9,7 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/entitytest"
-	"github.com/pando-go/pando/clusterd/internal/rawstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/rawstate"
 )
 
 type rawState struct {

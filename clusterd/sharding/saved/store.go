@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/internal/rawstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/rawstate"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
