@@ -119,6 +119,38 @@ func TestImportsPointOneWay(t *testing.T) {
 	}
 }
 
+// TestTopLevelFoldersAreOrdered checks the rules, to which TestImportsPointOneWay holds the code.
+func TestTopLevelFoldersAreOrdered(t *testing.T) {
+	rank := func(dir string) int {
+		top, _, _ := strings.Cut(dir, "/")
+		i := slices.Index(TopLevel(), top)
+		if i < 0 {
+			t.Errorf("%s is in none of the top-level folders", dir)
+		}
+		return i
+	}
+	for _, l := range Layers() {
+		own := rank(l.Dir)
+		for _, to := range l.Imports {
+			if rank(to) > own {
+				t.Errorf("layer %s may import %s, against the order %v: move the shared code down", l.Dir, to, TopLevel())
+			}
+		}
+	}
+}
+
+func TestInternalPackagesHaveSubjects(t *testing.T) {
+	entries, err := os.ReadDir(filepath.Join(root(t), "clusterd", "internal"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, e := range entries {
+		if e.IsDir() && !slices.Contains(Subjects(), e.Name()) {
+			t.Errorf("clusterd/internal/%s belongs below one of %v", e.Name(), Subjects())
+		}
+	}
+}
+
 func mayImport(l Layer, to string) bool {
 	if own, _ := layerOf(to); own.Dir == l.Dir {
 		return true
