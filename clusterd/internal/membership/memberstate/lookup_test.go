@@ -11,7 +11,7 @@ import (
 func view(numbers ...uint64) *View {
 	v := &View{Number: 1, NextUp: 100}
 	for i, n := range numbers {
-		v.Members = append(v.Members, member.Entry{Node: member.Node{"h:" + string(rune('1'+i)), n}, Status: member.Up, UpNumber: n})
+		v.Members = append(v.Members, member.Entry{Node: member.Node{Address: "h:" + string(rune('1'+i)), UID: n}, Status: member.Up, UpNumber: n})
 	}
 	return v
 }
@@ -19,21 +19,21 @@ func view(numbers ...uint64) *View {
 func TestViewLookup(t *testing.T) {
 	v := view(1, 2, 3)
 	v.Members[2].Status = member.Exiting
-	v.Removed = []Tombstone{{member.Node{"h:9", 7}, 1, member.CauseLeft}}
-	if got := v.Find(member.Node{"h:2", 2}); got == nil || got.UID != 2 {
+	v.Removed = []Tombstone{{member.Node{Address: "h:9", UID: 7}, 1, member.CauseLeft}}
+	if got := v.Find(member.Node{Address: "h:2", UID: 2}); got == nil || got.UID != 2 {
 		t.Errorf("Find: got %v, want the second member", got)
 	}
-	if got := v.Find(member.Node{"h:2", 9}); got != nil {
+	if got := v.Find(member.Node{Address: "h:2", UID: 9}); got != nil {
 		t.Errorf("Find of another incarnation: got %v, want none", got)
 	}
 	if got := v.Voters(); got != 2 {
 		t.Errorf("Voters: got %d, want 2", got)
 	}
-	if v.Votes(member.Node{"h:3", 3}) {
+	if v.Votes(member.Node{Address: "h:3", UID: 3}) {
 		t.Error("Votes: an exiting member votes")
 	}
 	for n, want := range map[member.Node]bool{ // order: each entry is checked by itself
-		{"h:9", 7}: true, {"h:9", 6}: true, {"h:9", 8}: false, {"h:1", 1}: false, {"h:2", 1}: true, {"h:8", 1}: false,
+		{Address: "h:9", UID: 7}: true, {Address: "h:9", UID: 6}: true, {Address: "h:9", UID: 8}: false, {Address: "h:1", UID: 1}: false, {Address: "h:2", UID: 1}: true, {Address: "h:8", UID: 1}: false,
 	} {
 		if got := v.WasRemoved(n); got != want {
 			t.Errorf("WasRemoved(%s): got %t, want %t", n, got, want)
@@ -75,8 +75,8 @@ func TestViewValidate(t *testing.T) {
 		{"out of order", func(v *View) { v.Members[0], v.Members[1] = v.Members[1], v.Members[0] }, "order"},
 		{"no UID", func(v *View) { v.Members[0].UID = 0 }, "UID"},
 		{"upNumber too high", func(v *View) { v.Members[0].UpNumber = 100 }, "upNumber"},
-		{"tombstone of the future", func(v *View) { v.Removed = []Tombstone{{member.Node{"z:1", 1}, 2, member.CauseLeft}} }, "removed"},
-		{"tombstone of a member", func(v *View) { v.Removed = []Tombstone{{member.Node{"h:1", 1}, 1, member.CauseLeft}} }, "both"},
+		{"tombstone of the future", func(v *View) { v.Removed = []Tombstone{{member.Node{Address: "z:1", UID: 1}, 2, member.CauseLeft}} }, "removed"},
+		{"tombstone of a member", func(v *View) { v.Removed = []Tombstone{{member.Node{Address: "h:1", UID: 1}, 1, member.CauseLeft}} }, "both"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			v := view(1, 2, 3)

@@ -39,7 +39,7 @@ func randomInfo(r *rand.Rand) member.Info {
 		i.Roles = []string{"r" + fmt.Sprint(r.IntN(2))}
 	}
 	if r.IntN(2) == 0 {
-		i.Meta = []member.Pair{{"http", fmt.Sprint(r.IntN(2))}}
+		i.Meta = []member.Pair{{Key: "http", Value: fmt.Sprint(r.IntN(2))}}
 	}
 	if r.IntN(2) == 0 {
 		i.Kinds = []string{"room"}
@@ -93,8 +93,8 @@ func TestMergeNeverGoesBack(t *testing.T) {
 }
 
 func TestMergeReturnsItsArgument(t *testing.T) {
-	old := &Record{Node: member.Node{"a:1", 1}, Own: Own{Version: 1}}
-	young := &Record{Node: member.Node{"a:1", 1}, Own: Own{Version: 2}}
+	old := &Record{Node: member.Node{Address: "a:1", UID: 1}, Own: Own{Version: 1}}
+	young := &Record{Node: member.Node{Address: "a:1", UID: 1}, Own: Own{Version: 2}}
 	if got := Merge(old, young); got != young {
 		t.Errorf("got %p, want the newer record %p itself", got, young)
 	}

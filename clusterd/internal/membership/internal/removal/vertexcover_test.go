@@ -30,9 +30,9 @@ func TestCover(t *testing.T) {
 		{"a stranger", 3, []downing.Link{link(1, 9)}, nil, nil},
 		{"itself", 3, []downing.Link{link(1, 1)}, nil, nil},
 		{"most would go", 3, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, nil, nil},
-		{"a triangle, and who is left is enough", 3, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, downing.KeepReferee{"h:3"}},
-		{"the referee stays", 3, []downing.Link{link(1, 3)}, []member.Node{node(3)}, downing.KeepReferee{"h:1"}},
-		{"the referee stays, though it has most broken links", 5, []downing.Link{link(1, 2), link(1, 3), link(1, 4)}, []member.Node{node(2), node(3), node(4)}, downing.KeepReferee{"h:1"}},
+		{"a triangle, and who is left is enough", 3, []downing.Link{link(1, 2), link(2, 3), link(1, 3)}, []member.Node{node(1), node(2)}, downing.KeepReferee{Address: "h:3"}},
+		{"the referee stays", 3, []downing.Link{link(1, 3)}, []member.Node{node(3)}, downing.KeepReferee{Address: "h:1"}},
+		{"the referee stays, though it has most broken links", 5, []downing.Link{link(1, 2), link(1, 3), link(1, 4)}, []member.Node{node(2), node(3), node(4)}, downing.KeepReferee{Address: "h:1"}},
 		{"down-all: nobody can be spared", 3, []downing.Link{link(2, 3)}, nil, downing.DownAll{}},
 		{"static: too few would be left", 4, []downing.Link{link(1, 2), link(3, 4)}, nil, downing.StaticQuorum{Size: 3}},
 	} {
@@ -95,7 +95,7 @@ func TestCoverOfManyLinks(t *testing.T) {
 	for range 400 {
 		links = append(links, link(1+r.IntN(99), 1+r.IntN(99)))
 	}
-	cover := Cover(view(100), links, downing.KeepReferee{"h:100"})
+	cover := Cover(view(100), links, downing.KeepReferee{Address: "h:100"})
 	if !covers(links, func(m member.Node) bool { return slices.Contains(cover, m) }) {
 		t.Errorf("%d members leave a link broken", len(cover))
 	}
