@@ -4,8 +4,9 @@
 //
 // The runtime does not know how commands are stored or replicated. It proposes them to a [Backend],
 // which reports runs and their progress through [Shard]. The backends of a node are backend/raft and
-// backend/postgres, and [Alone] is that of tests. The methods of [Runtime] may be called from any
-// goroutine unless they say otherwise.
+// backend/postgres, and [Alone] is that of tests. Neither backend imports the other, except that pgimport
+// reads the Raft backend's layout and rows. The methods of [Runtime] may be called from any goroutine unless
+// they say otherwise.
 //
 // # The parts of a shard
 //
@@ -26,4 +27,8 @@
 // The actor and the shard last as long as the node. The other parts are created for each run, so
 // nothing uncommitted can reach the next one. While a behavior runs, its executor lends its waiting
 // calls to the shard's watchdog, which forwards them if the behavior blocks after the run has ended.
+//
+// The cache, the tasks and the notes do not refer to the turn executor. Its workQueue is cleared with
+// the run, so a task that hangs does not keep its shard in memory. Packages commitlog, timerqueue and outbox
+// state their own invariants. They have no I/O, clock or goroutines, so their tests need no actor system.
 package entities
