@@ -4,11 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net"
 	"os"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/coreos/go-systemd/v22/daemon"
 
 	"github.com/pando-go/pando/clusterd"
 )
@@ -22,19 +23,14 @@ import (
 // RestartPreventExitStatus=0 keeps it from being restarted after a graceful stop. WATCHDOG_PID is
 // ignored, so that a node also feeds the watchdog of a script that has started it with NotifyAccess=all.
 func NotifySystemd(ctx context.Context, node *clusterd.Node) error {
-	socket := os.Getenv("NOTIFY_SOCKET")
-	if socket == "" {
+	switch sent, err := daemon.SdNotify(false, "STATUS=starting"); {
+	case err != nil:
+		return fmt.Errorf("admin: NOTIFY_SOCKET: %w", err)
+	case !sent:
 		return nil
 	}
-	conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: socket, Net: "unixgram"})
-	if err != nil {
-		return fmt.Errorf("admin: NOTIFY_SOCKET: %w", err)
-	}
-	go func() { // ends with the node
-		defer conn.Close()
-		every, watchdog := watchdogInterval(os.Getenv("WATCHDOG_USEC"))
-		notify(ctx, node, every, watchdog, func(state string) { _, _ = conn.Write([]byte(state)) }) // systemd may be gone
-	}()
+	every, watchdog := watchdogInterval(os.Getenv("WATCHDOG_USEC"))                                    // daemon.SdWatchdogEnabled would obey WATCHDOG_PID
+	go notify(ctx, node, every, watchdog, func(state string) { _, _ = daemon.SdNotify(false, state) }) // systemd may be gone
 	return nil
 }
 
@@ -57,12 +53,12 @@ func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watch
 	ready, lastStatus := false, ""
 	for stop := ctx.Done(); ; {
 		if watchdog && alive(node) {
-			say("WATCHDOG=1")
+			say(daemon.SdNotifyWatchdog)
 		}
 		why := node.Healthy()
 		if stop != nil && why == nil && !ready {
 			ready = true
-			say("READY=1")
+			say(daemon.SdNotifyReady)
 		}
 		if status := cmp.Or(strings.ReplaceAll(reason(why), "\n", "; "), "up"); stop != nil && status != lastStatus {
 			lastStatus = status
@@ -71,11 +67,11 @@ func notify(ctx context.Context, node *clusterd.Node, every time.Duration, watch
 		select {
 		case <-tick.C:
 		case <-stop:
-			say("STOPPING=1\nSTATUS=leaving the cluster")
+			say(daemon.SdNotifyStopping + "\nSTATUS=leaving the cluster")
 			stop = nil
 		case <-node.Done():
 			if stop != nil {
-				say("STOPPING=1")
+				say(daemon.SdNotifyStopping)
 			}
 			return
 		}

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 const (
@@ -49,7 +49,8 @@ type environment map[string]string
 func parseEnvironment(pairs []string) environment {
 	env := environment{}
 	for _, pair := range pairs {
-		name, value, _ := strings.Cut(textfile.Decode([]byte(pair)), "=")
+		text, _ := wholefile.Text([]byte(pair)) // an env file leaves its mark and line endings, but no zero bytes
+		name, value, _ := strings.Cut(text, "=")
 		if name = strings.TrimSpace(name); strings.HasPrefix(strings.ToUpper(name), envPrefix) {
 			env[name] = strings.TrimSpace(value)
 		}
@@ -147,7 +148,11 @@ func readValue(path string) (string, error) {
 	}
 	defer file.Close()
 	content, err := io.ReadAll(io.LimitReader(file, maxFileBytes))
-	value := strings.TrimSpace(textfile.Decode(content))
+	if err != nil {
+		return "", err
+	}
+	text, err := wholefile.Text(content)
+	value := strings.TrimSpace(text)
 	if err == nil && value == "" {
 		err = errors.New("the file is empty")
 	}

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -149,5 +150,18 @@ func TestExistingSwitch(t *testing.T) {
 				t.Errorf("got %d warnings, want %d: %s", n, c.warnings, &log)
 			}
 		})
+	}
+}
+
+func TestFileInUTF16NeedsItsMark(t *testing.T) {
+	wide := strings.Join(strings.Split(token+"\r\n", ""), "\x00") + "\x00"
+	var got string
+	check(t, environment{"PANDO_TOKEN_FILE": writeFile(t, "\xff\xfe"+wide)}.fill(&got, "PANDO_TOKEN"))
+	if got != token {
+		t.Errorf("got %q, want %q", got, token)
+	}
+	err := environment{"PANDO_TOKEN_FILE": writeFile(t, wide)}.fill(new(string), "PANDO_TOKEN")
+	if text := fmt.Sprint(err); !strings.Contains(text, "PANDO_TOKEN_FILE") || !strings.Contains(text, "without a byte-order mark") || strings.Contains(text, token) {
+		t.Errorf("got %v, want the variable, the cause and no token", err)
 	}
 }

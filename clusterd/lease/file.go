@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/gofrs/flock"
+
 	"github.com/pando-go/pando/remote/wholefile"
 )
 
@@ -56,22 +58,19 @@ func (f *File) Swap(ctx context.Context, old, next Record) error {
 
 // withLock runs do while no other process does so for this file.
 func (f *File) withLock(ctx context.Context, do func() error) error {
-	lock, err := os.OpenFile(f.Path+".lock", os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return err
-	}
-	defer lock.Close() // frees the lock
-	for {
-		switch held, err := tryLock(lock); {
+	lock := flock.New(f.Path+".lock", flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	defer lock.Close()
+	for { // unlike TryLockContext, this tries once even if ctx has ended
+		switch locked, err := lock.TryLock(); {
 		case err != nil:
 			return err
-		case !held:
+		case locked:
 			return do()
 		}
 		select {
 		case <-time.After(lockRetryInterval):
 		case <-ctx.Done():
-			return fmt.Errorf("lock %s: %w", lock.Name(), context.Cause(ctx))
+			return fmt.Errorf("lock %s: %w", lock.Path(), context.Cause(ctx))
 		}
 	}
 }

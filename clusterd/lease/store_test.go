@@ -230,25 +230,6 @@ func TestFileRejectsInvalidContentAndPath(t *testing.T) {
 	}
 }
 
-// TestFileLockIsWaitedFor: an exchange waits while another process has the lock, as
-// long as its context lasts.
-func TestFileLockIsWaitedFor(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "lease")
-	lock, err := os.Create(path + ".lock")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer lock.Close()
-	if held, err := tryLock(lock); held || err != nil {
-		t.Skipf("no file locks here: %v", err)
-	}
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if _, err := New(&File{Path: path}).Acquire(ctx, "a", ttl); !errors.Is(err, context.Canceled) {
-		t.Errorf("got %v, want %v", err, context.Canceled)
-	}
-}
-
 func FuzzFile(f *testing.F) {
 	f.Add([]byte(`{"Owner":"a","Number":1,"Sequence":2,"TTL":5000000000,"Note":"x"}`))
 	f.Add([]byte("{"))

@@ -15,7 +15,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Limits of requests. In a stream, responseTimeout bounds each wait for more data.
@@ -45,19 +45,27 @@ func (p *program) client(o options) (*client, error) {
 	}
 	c := &client{http: &http.Client{Transport: p.transport}, base: bases[0], candidates: bases, notices: p.errs, token: strings.TrimSpace(p.env("PANDO_TOKEN"))}
 	if o.tokenFile != "" {
-		text, err := os.ReadFile(o.tokenFile)
+		content, err := os.ReadFile(o.tokenFile)
 		if err != nil {
 			return nil, usagef("-token-file: cannot read the file: %s", errors.Unwrap(err)) // without its name, which may be the token
 		}
-		c.token = strings.TrimSpace(textfile.Decode(text))
+		text, err := wholefile.Text(content)
+		if err != nil {
+			return nil, usagef("-token-file: %s", err)
+		}
+		c.token = strings.TrimSpace(text)
 	}
 	if o.ca != "" {
-		text, err := os.ReadFile(o.ca)
+		content, err := os.ReadFile(o.ca)
 		if err != nil {
 			return nil, usagef("-ca: %s", err)
 		}
+		text, err := wholefile.Text(content)
+		if err != nil {
+			return nil, usagef("-ca %s: %s", o.ca, err)
+		}
 		roots := x509.NewCertPool()
-		if !roots.AppendCertsFromPEM([]byte(textfile.Decode(text))) {
+		if !roots.AppendCertsFromPEM([]byte(text)) {
 			return nil, usagef("-ca %s: the file contains no certificate", o.ca)
 		}
 		p.transport.TLSClientConfig = &tls.Config{RootCAs: roots}

@@ -134,7 +134,8 @@ func TestFilesFromWindows(t *testing.T) {
 	for name, text := range map[string]string{"token": token + "\n", "ca": ca} {
 		text = strings.ReplaceAll(text, "\n", "\r\n")
 		wide := "\xff\xfe" + strings.Join(strings.Split(text, ""), "\x00") + "\x00"
-		if err := errors.Join(os.WriteFile(name+".marked", []byte("\ufeff"+text), 0o600), os.WriteFile(name+".wide", []byte(wide), 0o600)); err != nil {
+		if err := errors.Join(os.WriteFile(name+".marked", []byte("\ufeff"+text), 0o600), os.WriteFile(name+".wide", []byte(wide), 0o600),
+			os.WriteFile(name+".unmarked", []byte(wide[2:]), 0o600)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -142,6 +143,12 @@ func TestFilesFromWindows(t *testing.T) {
 		for _, form := range []string{".marked", ".wide"} {
 			c.want(0, "", "loglevel", "info", "-token-file", "token"+form)
 			c.want(0, "", "status", "-ca", "ca"+form)
+		}
+		for flag, file := range map[string]string{"-token-file": "token.unmarked", "-ca": "ca.unmarked"} {
+			code, errs := c.do(c.T.Context(), io.Discard, "status", flag, file)
+			if code != 2 || !strings.Contains(errs, "without a byte-order mark") || strings.Contains(errs, token) {
+				c.T.Errorf("%s: got code %d and %q", flag, code, errs)
+			}
 		}
 	})
 }

@@ -183,6 +183,7 @@ func (w *workshop) testMistakes() {
 		{`"state"`, `"stat"`, 2, `unknown field "stat"`},
 		{`"invoice"`, `"order"`, 2, `has the state of "order/a"`},
 		{"secret", "caf\xe9", 2, "save it as UTF-8"},
+		{"secret", "s\x00e\x00", 2, "without a byte-order mark"},
 		{"secret", strings.Repeat("x", 3<<20), 2, "the limit is"},
 		{text, "", 2, "is empty"},
 		{text, "{" + cents + "}", 2, "use the output of pandoctl state"},

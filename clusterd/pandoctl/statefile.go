@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect"
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // stateFile is the output of pandoctl state, and the input of replace-state. Only the entity's node
@@ -51,7 +51,11 @@ func readStateFile(path string) (stateFile, error) {
 	case len(data) > maxStateFileBytes:
 		return stateFile{}, fmt.Errorf("the file is larger than %d MiB", maxStateFileBytes>>20)
 	}
-	return parseStateFile([]byte(textfile.Decode(data)))
+	text, err := wholefile.Text(data)
+	if err != nil {
+		return stateFile{}, err
+	}
+	return parseStateFile([]byte(text))
 }
 
 // parseStateFile returns a file's content, with the state in compact form.

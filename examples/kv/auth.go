@@ -7,13 +7,11 @@ import (
 	"crypto/x509"
 	"fmt"
 	"net"
-	"os"
 
 	"github.com/pando-go/pando/examples/internal/cli"
 	"github.com/pando-go/pando/examples/internal/endpoint"
 	"github.com/pando-go/pando/examples/internal/passwordfile"
 	"github.com/pando-go/pando/examples/kv/internal/store"
-	"github.com/pando-go/pando/remote/textfile"
 )
 
 // access holds the password and TLS settings for client connections.
@@ -119,12 +117,12 @@ func (c *credentials) wrapTLS(conn net.Conn, address string) (net.Conn, error) {
 	case c.ca == "":
 		return endpoint.PinnedClient(conn, c.cert, c.key)
 	}
-	text, err := os.ReadFile(c.ca)
+	text, err := endpoint.ReadPEM(c.ca)
 	if err != nil {
 		return nil, err
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM([]byte(textfile.Decode(text))) {
+	if !roots.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s has no certificate", c.ca)
 	}
 	host, _, _ := net.SplitHostPort(address)

@@ -26,7 +26,7 @@ import (
 // and one is lost unnoticed if the queue was empty and just one message behind.
 //
 // A producer locks Path + ".lock" until it stops or its process dies; [NewProducer] and [NewPool]
-// fail meanwhile. No lock is taken on platforms without flock, such as Windows, or if you wrap the
+// fail meanwhile. No lock is taken on a platform or file system without locks, or if you wrap the
 // queue or call Open yourself. A second Open then makes the first opener's calls fail, and may lose
 // its concurrent writes. An actor that starts a producer must close it in Stopped, or it cannot
 // restart.

@@ -1,13 +1,12 @@
-//go:build darwin || dragonfly || freebsd || linux || netbsd || openbsd
-
 package reliable
 
 import (
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
-	"sync"
-	"syscall"
+
+	"github.com/gofrs/flock"
 )
 
 // lockQueue keeps other producers from a [FileQueue] until unlock. It locks a separate file,
@@ -17,17 +16,14 @@ func lockQueue(queue Queue) (unlock func(), _ error) {
 	if !ok || q.Path == "" {
 		return func() {}, nil
 	}
-	f, err := os.OpenFile(q.Path+".lock", os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
+	lock := flock.New(q.Path+".lock", flock.SetFlag(os.O_CREATE|os.O_RDWR))
+	locked, err := lock.TryLock()
+	if failure, ok := errors.AsType[*fs.PathError](err); ok && failure.Op == "open" {
 		return nil, err
 	}
 	// Any other error means that the file system offers no lock. The epoch still fences writers.
-	if errors.Is(syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		f.Close()
+	if err == nil && !locked {
 		return nil, fmt.Errorf("%s is in use by another producer, in this process or another", q.Path)
 	}
-	return sync.OnceFunc(func() {
-		syscall.Flock(int(f.Fd()), syscall.LOCK_UN) // a child process shares f between fork and exec
-		f.Close()
-	}), nil
+	return func() { _ = lock.Unlock() }, nil // it does nothing unless the lock is held
 }

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -72,5 +73,34 @@ func TestFileQueueLockIsReleased(t *testing.T) {
 		}
 		_, err = producerOnFile(k.System(), to, path)
 		must(err)
+	})
+}
+
+// TestFileQueueLockIsAnFlock: a producer and one of another release, which makes this system call, exclude each other.
+func TestFileQueueLockIsAnFlock(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		path := filepath.Join(k.TempDir(), "queue")
+		to := actortest.Spawn(k, new(book).behavior(reliable.ConsumerConfig{}))
+		other, err := os.Create(path + ".lock")
+		if err != nil {
+			k.Fatal(err)
+		}
+		defer other.Close()
+		flock := func(how int) error { return syscall.Flock(int(other.Fd()), how|syscall.LOCK_NB) }
+		if err := flock(syscall.LOCK_EX); err != nil {
+			k.Skipf("no file locks here: %v", err)
+		}
+		if _, err := producerOnFile(k.System(), to, path); err == nil {
+			k.Fatal("a producer started on a locked queue")
+		}
+		if err := flock(syscall.LOCK_UN); err != nil {
+			k.Fatal(err)
+		}
+		if _, err := producerOnFile(k.System(), to, path); err != nil {
+			k.Fatal(err)
+		}
+		if err := flock(syscall.LOCK_EX); err != syscall.EWOULDBLOCK {
+			k.Errorf("locking the queue of a running producer: got %v, want %v", err, syscall.EWOULDBLOCK)
+		}
 	})
 }

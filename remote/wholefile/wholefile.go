@@ -1,5 +1,6 @@
 // Package wholefile is support code for Pando's own packages, and applications do not need it.
-// It writes files and directories atomically, even if the process crashes or the power fails.
+// It writes files and directories atomically, even if the process crashes or the power fails, and
+// decodes the files that people edit.
 package wholefile
 
 import (

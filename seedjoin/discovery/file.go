@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // maxFile bounds what is read of a file.
@@ -34,14 +34,18 @@ func (f *File) Discover(context.Context) ([]string, error) {
 
 // readAddresses reads one address a line.
 func readAddresses(r io.Reader) (list []string, err error) {
-	text, err := io.ReadAll(io.LimitReader(r, maxFile+1))
+	content, err := io.ReadAll(io.LimitReader(r, maxFile+1))
 	switch {
 	case err != nil:
 		return nil, err
-	case len(text) > maxFile:
+	case len(content) > maxFile:
 		return nil, fmt.Errorf("%w: more than %d bytes", ErrBadList, maxFile)
 	}
-	for line := range strings.Lines(textfile.Decode(text)) {
+	text, err := wholefile.Text(content)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrBadList, err)
+	}
+	for line := range strings.Lines(text) {
 		line, _, _ = strings.Cut(line, "#")
 		line = strings.TrimSpace(line)
 		if line != "" {

@@ -78,3 +78,10 @@ func TestOversizedFileKeepsLowestAddresses(t *testing.T) {
 		t.Errorf("%d are used, %v, want %d", len(used), err, Limit)
 	}
 }
+
+func TestFileInUTF16NeedsItsMark(t *testing.T) {
+	_, err := readAddresses(strings.NewReader("a\x00:\x001\x00"))
+	if !errors.Is(err, ErrBadList) || !strings.Contains(err.Error(), "without a byte-order mark") {
+		t.Errorf("got %v, want %v and the cause", err, ErrBadList)
+	}
+}

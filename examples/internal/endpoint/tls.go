@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net"
 	"os"
@@ -11,7 +12,7 @@ import (
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/examples/internal/cli"
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // CheckTLS verifies the values of -client-tls-cert and -client-tls-key, which may both be empty.
@@ -55,15 +56,28 @@ func TLS(l net.Listener, cert, key string, log *slog.Logger) net.Listener {
 
 // LoadPair reads a certificate and its private key.
 func LoadPair(cert, key string) (tls.Certificate, error) {
-	c, err := os.ReadFile(cert)
+	c, err := ReadPEM(cert)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	k, err := os.ReadFile(key)
+	k, err := ReadPEM(key)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
-	return tls.X509KeyPair([]byte(textfile.Decode(c)), []byte(textfile.Decode(k)))
+	return tls.X509KeyPair(c, k)
+}
+
+// ReadPEM reads a file of certificates or keys, however an editor has saved it.
+func ReadPEM(path string) ([]byte, error) {
+	content, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	text, err := wholefile.Text(content)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return []byte(text), nil
 }
 
 // PinnedClient returns a TLS client that accepts only this certificate, whatever names it has.

@@ -2,6 +2,7 @@ package endpoint
 
 import (
 	"crypto/tls"
+	"fmt"
 	"log/slog"
 	"net"
 	"os"
@@ -43,5 +44,22 @@ func TestMissingKeyKeepsPreviousCertificate(t *testing.T) {
 	}
 	if n := strings.Count(log.String(), "level=ERROR"); n != 1 {
 		t.Errorf("got %d lines, want 1: %s", n, &log)
+	}
+}
+
+func TestKeyInUTF16NeedsItsMark(t *testing.T) {
+	certFile, keyFile := proctest.Certificate(t)
+	key, err := os.ReadFile(keyFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wide := strings.Join(strings.Split(strings.ReplaceAll(string(key), "\n", "\r\n"), ""), "\x00") + "\x00"
+	for mark, want := range map[string]string{"\xff\xfe": "<nil>", "": "without a byte-order mark"} {
+		if err := os.WriteFile(keyFile, []byte(mark+wide), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := LoadPair(certFile, keyFile); !strings.Contains(fmt.Sprint(err), want) {
+			t.Errorf("mark %q: got %v, want %s", mark, err, want)
+		}
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"os"
 	"strings"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Matches reports whether given is the password, in constant time.
@@ -29,7 +29,11 @@ func Read(file string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("cannot read the file: %w", errors.Unwrap(err)) // without its name, which may be the password
 	}
-	password := trim(strings.TrimSuffix(textfile.Decode(data), "\n"))
+	content, err := wholefile.Text(data)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", file, err)
+	}
+	password := trim(strings.TrimSuffix(content, "\n"))
 	if password == "" || strings.Contains(password, "\n") {
 		return "", fmt.Errorf("%s: want one line with the password", file)
 	}
@@ -43,8 +47,12 @@ func ReadUsers(file string) (map[string]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	content, err := wholefile.Text(data)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", file, err)
+	}
 	all, n := map[string]string{}, 0
-	for line := range strings.SplitSeq(textfile.Decode(data), "\n") {
+	for line := range strings.SplitSeq(content, "\n") {
 		n++
 		if text := strings.TrimSpace(line); text == "" || text[0] == '#' {
 			continue

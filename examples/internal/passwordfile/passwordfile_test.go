@@ -62,3 +62,20 @@ func TestReadUsers(t *testing.T) {
 		}
 	}
 }
+
+func TestUTF16NeedsItsMark(t *testing.T) {
+	const wide = "a\x00:\x00z\x00z\x00\r\x00"
+	if password, err := Read(write(t, "\xff\xfe"+wide)); password != "a:zz" {
+		t.Errorf("got the password %q, %v", password, err)
+	}
+	if users, err := ReadUsers(write(t, "\xff\xfe"+wide)); users["a"] != "zz" {
+		t.Errorf("got the users %q, %v", users, err)
+	}
+	_, ofPassword := Read(write(t, wide))
+	_, ofUsers := ReadUsers(write(t, wide))
+	for _, err := range []error{ofPassword, ofUsers} {
+		if err == nil || !strings.Contains(err.Error(), "without a byte-order mark") || strings.Contains(err.Error(), "z\x00z") {
+			t.Errorf("got %v, want the cause and no password", err)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -55,5 +56,35 @@ func TestJoinedFilesOfWindowsEditors(t *testing.T) {
 	secrets, err := parseSecrets([]byte("\ufeff" + oneSecret + "\r\n\ufeff" + otherSecret + "\r\n"))
 	if err != nil || !slices.Contains(secrets, otherSecret) {
 		t.Errorf("got %q, %v, want the second secret among them", secrets, err)
+	}
+}
+
+// wide returns ASCII text in UTF-16 without a byte-order mark.
+func wide(text string) []byte { return []byte(strings.Join(strings.Split(text, ""), "\x00") + "\x00") }
+
+func TestEncodingsOfSecretFile(t *testing.T) {
+	const text = "# the secrets of all nodes\r" + oneSecret + "\r"
+	for _, content := range [][]byte{[]byte(text), []byte("# B\xfcro\r" + text), append([]byte("\xff\xfe"), wide(text)...)} {
+		if got, err := parseSecrets(content); err != nil || !slices.Equal(got, []string{oneSecret}) {
+			t.Errorf("%q: got %q, %v, want the secret alone", content, got, err)
+		}
+	}
+	for _, content := range [][]byte{wide(text), append([]byte(text+"\xff\xfe"), wide(text)...)} {
+		_, err := parseSecrets(content)
+		if err == nil || !strings.Contains(err.Error(), "without a byte-order mark") || strings.Contains(err.Error(), oneSecret) {
+			t.Errorf("%q: got %v, want the cause and no secret", content, err)
+		}
+	}
+}
+
+func TestTLSFileWithoutMarkIsNamed(t *testing.T) {
+	ca, cert, key := pemFiles(t, oneSecret)
+	for i, name := range []string{"cert.pem", "key.pem", "ca.pem"} {
+		content := [][]byte{cert, key, ca}
+		content[i] = wide(string(content[i]))
+		_, err := Files{Cert: "cert.pem", Key: "key.pem", CA: "ca.pem"}.load("a:1", content)
+		if err == nil || !strings.HasPrefix(err.Error(), name) || !strings.Contains(err.Error(), "without a byte-order mark") {
+			t.Errorf("%s: got %v, want the file and the cause", name, err)
+		}
 	}
 }

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // minSecret is the minimum length of a join secret, in bytes. An eavesdropper on a handshake can guess
@@ -34,7 +33,11 @@ func checkSecrets(secrets []string) error {
 // parseSecrets parses a file with one secret per line. It ignores empty lines and those that begin with
 // '#'.
 func parseSecrets(content []byte) ([]string, error) {
-	list := secretLines(textfile.Decode(content))
+	text, err := wholefile.Text(content)
+	if err != nil {
+		return nil, err
+	}
+	list := secretLines(text)
 	if len(list) == 0 {
 		return nil, errors.New("contains no join secret")
 	}
@@ -43,17 +46,12 @@ func parseSecrets(content []byte) ([]string, error) {
 
 func secretLines(text string) (list []string) {
 	for line := range strings.Lines(text) {
-		line = strings.TrimSpace(line)
-		if bare := strings.TrimLeftFunc(line, isEncodingMark); bare != "" && bare[0] != '#' {
+		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
 			list = append(list, line)
 		}
 	}
 	return list
 }
-
-// isEncodingMark reports whether r is what a byte-order mark or UTF-16 leaves before a line's first
-// character, in a file that cannot be decoded. A comment must not become a secret, since it can be guessed.
-func isEncodingMark(r rune) bool { return r == '\ufeff' || r == 0 || r == utf8.RuneError }
 
 // SecretSource returns a function that supplies the current join secrets. A node accepts all of them, and
 // proves the first.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/proclimit"
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Pair holds the TLS configurations for accepting and for dialing.
@@ -124,8 +124,12 @@ func namesOf(leaf *x509.Certificate) string {
 // load parses the contents of the files.
 func (f Files) load(self string, content [][]byte) (*Pair, error) {
 	var pem [3][]byte
-	for i := range pem {
-		pem[i] = []byte(textfile.Decode(content[i]))
+	for i, path := range []string{f.Cert, f.Key, f.CA} {
+		text, err := wholefile.Text(content[i])
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", path, err)
+		}
+		pem[i] = []byte(text)
 	}
 	cert, err := tls.X509KeyPair(pem[0], pem[1])
 	if err != nil {

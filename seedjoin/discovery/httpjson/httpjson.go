@@ -19,7 +19,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 	"github.com/pando-go/pando/seedjoin/discovery"
 )
 
@@ -62,7 +62,7 @@ func (s Source) Discover(ctx context.Context) ([]string, error) {
 	case len(body) > maxBody:
 		return nil, fmt.Errorf("%w: GET %s: more than %d bytes", discovery.ErrBadList, shown, maxBody)
 	}
-	list, err := parse([]byte(textfile.Decode(body)))
+	list, err := parse(body)
 	if err != nil {
 		return nil, fmt.Errorf("%w: GET %s: %w", discovery.ErrBadList, shown, err)
 	}
@@ -70,7 +70,12 @@ func (s Source) Discover(ctx context.Context) ([]string, error) {
 }
 
 // parse reads either form.
-func parse(body []byte) ([]string, error) {
+func parse(content []byte) ([]string, error) {
+	text, err := wholefile.Text(content)
+	if err != nil {
+		return nil, err
+	}
+	body := []byte(text)
 	var list []string
 	if json.Unmarshal(body, &list) == nil {
 		return list, nil

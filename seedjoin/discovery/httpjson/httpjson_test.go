@@ -22,6 +22,7 @@ func TestDiscover(t *testing.T) {
 		{"a list", 200, `["a:1", "b:1"]`, []string{"a:1", "b:1"}, ""},
 		{"an object", 200, `{"addresses": ["a:1"], "more": 1}`, []string{"a:1"}, ""},
 		{"a file of a Windows editor", 200, "\ufeff[\"a:1\"]\r\n", []string{"a:1"}, ""},
+		{"UTF-16 without a mark", 200, "[\x00]\x00", nil, "without a byte-order mark"},
 		{"an empty list", 200, `[]`, []string{}, ""},
 		{"another object", 200, `{"contacts": []}`, nil, "addresses"},
 		{"no JSON", 200, `<html>`, nil, "bad list"},

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/remote/textfile"
+	"github.com/pando-go/pando/remote/wholefile"
 )
 
 // Account is where Kubernetes mounts a pod's service account.
@@ -53,14 +53,18 @@ func (p Pod) Server() (*url.URL, error) {
 // Secret reads a file of the service account: token, ca.crt or namespace. The file is read on every
 // call, because Kubernetes rotates the token every hour.
 func (p Pod) Secret(name string) (string, error) {
-	text, err := os.ReadFile(filepath.Join(cmp.Or(p.Account, Account), name))
+	content, err := os.ReadFile(filepath.Join(cmp.Or(p.Account, Account), name))
 	if errors.Is(err, fs.ErrNotExist) {
 		err = fmt.Errorf("%w: check that automountServiceAccountToken is not false", err)
 	}
 	if err != nil {
 		return "", fmt.Errorf("service account: %w", err)
 	}
-	return strings.TrimSpace(textfile.Decode(text)), nil
+	text, err := wholefile.Text(content)
+	if err != nil {
+		return "", fmt.Errorf("service account: %s: %w", name, err)
+	}
+	return strings.TrimSpace(text), nil
 }
 
 // idleTimeout is that of a connection without requests.
