@@ -1,4 +1,4 @@
-// Package message defines the messages of the membership protocol, which applications do not need.
+// Package message defines the messages of the membership protocol.
 // A [Body] must not be modified after it is sent, because several messages may share it.
 //
 // A message from the network is validated once, before anything reads it:

@@ -1,4 +1,4 @@
-// Package phi is the failure detector of Pando's membership protocol; applications do not need it. From the
+// Package phi is the failure detector of Pando's membership protocol. From the
 // arrival times of a node's earlier replies, it estimates how likely it is that the node has failed.
 //
 //	d := phi.New(phi.Config{Interval: 250 * time.Millisecond}, now)

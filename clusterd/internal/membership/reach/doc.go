@@ -1,4 +1,4 @@
-// Package reach determines reachability for Pando's membership protocol; applications do not need it. Each
+// Package reach determines reachability for Pando's membership protocol. Each
 // node suspects the monitored nodes that do not reply. It records its suspicions in a [Row], which only it
 // writes and which spreads by gossip. A member is unreachable when enough members suspect it:
 //

@@ -1,7 +1,7 @@
-// Package rules is support code for Pando's simulator; applications do not need it. It names the protocol
-// rules that the simulator can disable, one at a time, to show that its invariants detect a missing rule.
+// Package rules names the protocol rules that the simulator can disable, one at a time, to show that its
+// invariants detect a missing rule.
 //
-// The configuration of an engine or a join machine has a [Set] of disabled rules. The zero Set disables
+// The configuration of an engine has a [Set] of disabled rules. The zero Set disables
 // nothing, and package clusterd cannot be configured with any other.
 //
 //	if !e.cfg.Without.Has(rules.V2Read) {

@@ -1,5 +1,4 @@
-// Package sim is the simulator for Pando's membership protocol; applications do not need it. To test an
-// application, use package clustertest or entitytest. The simulator runs whole clusters in virtual time,
+// Package sim is the simulator for Pando's membership protocol. It runs whole clusters in virtual time,
 // from one random seed.
 //
 // Every node is a real [core.Core], the membership engine and join machine that clusterd drives, so what

@@ -15,7 +15,7 @@
 //
 // Who leads, and what the next view says, is asked of the [Node]. Rules V1 to V5 are those
 // of clusterd/internal/membership/protocol.md. The tests here check the proposer and the voter in isolation;
-// those of package engine and the simulator run whole clusters.
+// those of package membership and the simulator run whole clusters.
 //
 // A Consensus is owned by one goroutine. It has no clock and no network of its own.
 package consensus

@@ -1,4 +1,4 @@
-// Package rounds is a tool for comparing Pando's gossip strategies; applications do not need it. It spreads
+// Package rounds is a tool for comparing Pando's gossip strategies. It spreads
 // one update through a cluster in synchronous rounds, and counts the rounds and messages until every node
 // has it. This is how the literature measures gossip. clusterd/internal/membership/gossip/protocol.md has the results.
 //

@@ -2510,7 +2510,7 @@ func (x *Page) GetAges() *Ages {
 	return nil
 }
 
-// ReadWave is the prepare of Paxos: engine.Prepare.
+// ReadWave is the prepare of Paxos: message.Prepare.
 type ReadWave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          *Term                  `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -2655,7 +2655,7 @@ func (x *Promise) GetTally() *Tally {
 	return nil
 }
 
-// WriteWave is the accept of Paxos: engine.Accept.
+// WriteWave is the accept of Paxos: message.Accept.
 type WriteWave struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Term          *Term                  `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
@@ -3008,7 +3008,7 @@ func (x *Vouch) GetNodes() []*Node {
 	return nil
 }
 
-// Seek is SWIM's ping-req for a node that the asker does not hear: engine.PingRequest.
+// Seek is SWIM's ping-req for a node that the asker does not hear: message.PingRequest.
 type Seek struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Subject       *Node                  `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
@@ -3069,7 +3069,7 @@ func (x *Seek) GetStamp() int64 {
 	return 0
 }
 
-// Sign is the ack of a ping-req: engine.PingAck.
+// Sign is the ack of a ping-req: message.PingAck.
 type Sign struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Subject       *Node                  `protobuf:"bytes,1,opt,name=subject,proto3" json:"subject,omitempty"`
