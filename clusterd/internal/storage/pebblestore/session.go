@@ -93,6 +93,10 @@ func pebbleOptions(g *guard, cacheSize int64, damaged func(error), tablesChanged
 	o.Levels[0].FilterPolicy, o.Levels[0].BlockSize = bloom.FilterPolicy(10), 16<<10
 	// Small tables and single-level compactions bound the space that a compaction needs.
 	o.Experimental.MultiLevelCompactionHeuristic = pebble.NoMultiLevel{}
+	// Pebble's default scheduler wakes up ten times a second, only to notice that more concurrent compactions are
+	// allowed. With a fixed limit, the end of one compaction starts the next. This constructor omits only that timer.
+	o.CompactionConcurrencyRange = func() (lower, upper int) { return 1, 1 }
+	o.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	for i := range o.TargetFileSizes {
 		o.TargetFileSizes[i] = unit / 4
 	}
