@@ -22,7 +22,7 @@ func needsAutoResponse(batch any) bool {
 // postBatch queues the members of a batch. Unless the mailbox is bounded or closed, it does so atomically.
 func (b *Box) postBatch(batch pa.MessageBatch) {
 	members := flatten(nil, batch)
-	if b.PostAll(members) {
+	if b.postAll(members) {
 		return
 	}
 	for _, msg := range members {
@@ -30,9 +30,9 @@ func (b *Box) postBatch(batch pa.MessageBatch) {
 	}
 }
 
-// PostAll queues msgs atomically; none may be a batch. It does not retain the slice. A bounded or
+// postAll queues msgs atomically; none may be a batch. It does not retain the slice. A bounded or
 // closed mailbox takes none and returns false.
-func (b *Box) PostAll(msgs []any) bool {
+func (b *Box) postAll(msgs []any) bool {
 	b.mu.Lock()
 	if b.state&(limited|closed) != 0 {
 		b.mu.Unlock()

@@ -34,17 +34,17 @@ var spawnErrors = map[string]error{
 
 // These are the codes of the [actor.Failure] for a failed spawn.
 const (
-	FailureBusy    = "busy"    // the node is already starting too many actors
-	FailurePanic   = "panic"   // starting the actor panicked
-	FailureSpawn   = "spawn"   // starting the actor failed
-	FailureTimeout = "timeout" // starting the actor timed out; it is stopped if it starts later
+	failureBusy    = "busy"    // the node is already starting too many actors
+	failurePanic   = "panic"   // starting the actor panicked
+	failureSpawn   = "spawn"   // starting the actor failed
+	failureTimeout = "timeout" // starting the actor timed out; it is stopped if it starts later
 )
 
 // Spawn starts an actor of kind k on the node at address, which must have registered the kind. The
 // kind's constructor gets id. name must be exposed there, or be "" for an anonymous actor. Errors
 // match actor.ErrUnknownKind, actor.ErrNameTaken, actor.ErrNotExposed, actor.ErrBadName, ctx's
 // error, or a delivery error as in [Service].Failed. An *actor.Failure has the constructor's code
-// or one such as [FailureSpawn]. After ErrLost or ctx's error the actor may have started.
+// or "busy", "panic", "spawn" or "timeout". After ErrLost or ctx's error the actor may have started.
 func Spawn[M any](ctx context.Context, r *Remote, address string, k actor.Kind[M], id, name string) (actor.Ref[M], error) {
 	pid, err := r.spawn(ctx, address, k.Name, id, name)
 	if err != nil {
@@ -119,7 +119,7 @@ func (c *inbound) handleSpawn(body []byte) error {
 		return c.sendSpawned(m.Id, a)
 	}
 	if !c.p.acquireSpawnToken() {
-		return c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureBusy, Text: "too many actors are being started"})
+		return c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: failureBusy, Text: "too many actors are being started"})
 	}
 	if !c.r.startGoroutine(func() { c.runSpawn(m) }) {
 		c.p.releaseSpawnToken()
@@ -178,9 +178,9 @@ func (c *inbound) runSpawn(m *remotepb.Spawn) {
 		c.sendSpawned(m.Id, a) // a failure means that the connection is broken, which the peer notices
 		return
 	case <-time.After(c.r.cfg.SpawnTimeout):
-		c.r.warn(FailureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind,
+		c.r.warn(failureTimeout, "remote spawn timed out", "from", c.p.address, "kind", m.Kind,
 			"remedy", "move slow work from the constructor to the first message")
-		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: FailureTimeout, Text: "starting the actor took too long"})
+		c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: failureTimeout, Text: "starting the actor took too long"})
 	case <-c.r.closeStarted: // the peer notices that the connection closes
 	}
 	go func() { // Close does not wait for it
@@ -204,7 +204,7 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 		if v := recover(); v != nil {
 			r.count.panics.Add(1)
 			r.log.Error("panic while starting an actor", "kind", m.Kind, "panic", v, "stack", string(debug.Stack()))
-			a = &remotepb.Spawned{Code: spawnFailure, Failure: FailurePanic, Text: proclimit.Shorten(fmt.Sprint(v))}
+			a = &remotepb.Spawned{Code: spawnFailure, Failure: failurePanic, Text: proclimit.Shorten(fmt.Sprint(v))}
 		}
 	}()
 	pid, err := r.sys.SpawnKind(m.Kind, m.ActorId, m.Name)
@@ -219,5 +219,5 @@ func (r *Remote) spawnLocal(m *remotepb.Spawn) (a *remotepb.Spawned) {
 	if failure, ok := errors.AsType[*actor.Failure](err); ok {
 		return &remotepb.Spawned{Code: spawnFailure, Failure: proclimit.Shorten(failure.Code), Text: proclimit.Shorten(failure.Text)}
 	}
-	return &remotepb.Spawned{Code: spawnFailure, Failure: FailureSpawn, Text: proclimit.Shorten(err.Error())}
+	return &remotepb.Spawned{Code: spawnFailure, Failure: failureSpawn, Text: proclimit.Shorten(err.Error())}
 }

@@ -65,7 +65,7 @@ func TestSpawnThatTakesTooLong(t *testing.T) {
 		begun := time.Now()
 		_, err := a.r.spawn(c.t.Context(), "b:1", "kind", "id", "")
 		var failure *actor.Failure
-		if !errors.As(err, &failure) || failure.Code != FailureTimeout || time.Since(begun) != time.Second {
+		if !errors.As(err, &failure) || failure.Code != failureTimeout || time.Since(begun) != time.Second {
 			t.Errorf("got %v after %v, want a timeout after a second", err, time.Since(begun))
 		}
 		close(hold)
@@ -95,7 +95,7 @@ func TestSpawnsOfOnePeerAreLimited(t *testing.T) {
 		}
 		synctest.Wait()
 		var failure *actor.Failure
-		if err := <-results; !errors.As(err, &failure) || failure.Code != FailureBusy || running.Load() != maxPeerSpawns {
+		if err := <-results; !errors.As(err, &failure) || failure.Code != failureBusy || running.Load() != maxPeerSpawns {
 			t.Errorf("got %v with %d running, want one too many", err, running.Load())
 		}
 		if _, err := d.r.spawn(c.t.Context(), "b:1", "fast", "", ""); err != nil {
@@ -149,7 +149,7 @@ func TestFailedRemoteSpawnSparesOtherActors(t *testing.T) {
 			{"service", echo, "", func(err error) bool { return errors.Is(err, actor.ErrNotExposed) }},
 			{"worker/4", panics, "x", func(err error) bool {
 				var f *actor.Failure
-				return errors.As(err, &f) && f.Code == FailurePanic && strings.Contains(f.Text, "boom x")
+				return errors.As(err, &f) && f.Code == failurePanic && strings.Contains(f.Text, "boom x")
 			}},
 			{"worker/5", nothing, "", func(err error) bool { return errors.As(err, new(*actor.Failure)) }},
 			{"worker/6", echo, strings.Repeat("x", 2000), func(err error) bool { return errors.Is(err, ErrTooLarge) }},

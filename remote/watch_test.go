@@ -385,11 +385,11 @@ func TestSpawn(t *testing.T) {
 		}},
 		{"panic", "panic", func(_ *pa.PID, err error) bool {
 			var f *actor.Failure
-			return errors.As(err, &f) && f.Code == FailurePanic && f.Text == "boom"
+			return errors.As(err, &f) && f.Code == failurePanic && f.Text == "boom"
 		}},
 		{"other", "other", func(_ *pa.PID, err error) bool {
 			var f *actor.Failure
-			return errors.As(err, &f) && f.Code == FailureSpawn && f.Text == "other"
+			return errors.As(err, &f) && f.Code == failureSpawn && f.Text == "other"
 		}},
 	}
 	spawn := func(kind, id, name string) (*pa.PID, error) {

@@ -9,7 +9,7 @@ const (
 	// A gauge is full from fullPercent of the limit until the heap falls below clearPercent. The rest is for
 	// the garbage collector, and for what is accepted before the next collection.
 	fullPercent, clearPercent = 75, 70
-	// longestBacklog is the result of [Gauge.MaxBacklog] at fullPercent.
+	// longestBacklog is the result of [Gauge.backlogLimit] at fullPercent.
 	longestBacklog = 128
 )
 
@@ -24,13 +24,13 @@ type Gauge struct {
 // Full reports whether the heap is near the limit. It costs one atomic load.
 func (g *Gauge) Full() bool { return g.maxBacklog.Load() != 0 }
 
-// MaxBacklog returns how many messages may wait for a receiver while the gauge is full, and otherwise 0.
+// backlogLimit returns how many messages may wait for a receiver while the gauge is full, and otherwise 0.
 // It falls to 1 as the heap approaches the limit, because a few large messages can fill the rest.
-func (g *Gauge) MaxBacklog() int { return int(g.maxBacklog.Load()) }
+func (g *Gauge) backlogLimit() int { return int(g.maxBacklog.Load()) }
 
 // Refuses reports whether a receiver for which so many messages wait must refuse another.
 func (g *Gauge) Refuses(waiting int) bool {
-	n := g.MaxBacklog()
+	n := g.backlogLimit()
 	return n != 0 && waiting >= n
 }
 

@@ -18,7 +18,7 @@ func TestGaugeFollowsTheHeap(t *testing.T) {
 		{95, 100, 25}, {100, 100, 1}, {300, 100, 1}, {0, 100, 0},
 	} {
 		g.Set(step.live, step.limit)
-		if got := g.MaxBacklog(); got != step.backlog || g.Full() != (got > 0) {
+		if got := g.backlogLimit(); got != step.backlog || g.Full() != (got > 0) {
 			t.Errorf("at %d of %d: got a backlog of %d and full %t, want %d", step.live, step.limit, got, g.Full(), step.backlog)
 		}
 		if g.Refuses(0) || g.Refuses(128) != g.Full() {

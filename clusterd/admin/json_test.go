@@ -13,8 +13,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
-	"github.com/pando-go/pando/clusterd/replicated"
 )
 
 // jsonKeys lists the keys of each JSON object of the API; "?" marks one that is omitted when empty.
@@ -53,7 +53,7 @@ var jsonKeys = map[string]string{
 
 func TestJSONKeys(t *testing.T) {
 	for _, v := range []any{
-		adminapi.Overview{}, adminapi.StopCheck{}, adminapi.Event{}, adminapi.Effect{}, adminapi.Explanation{}, adminapi.Peer{}, replicated.TableStats{}, adminapi.Topics{}, relayedRequest{}, relayedResponse{},
+		adminapi.Overview{}, adminapi.StopCheck{}, adminapi.Event{}, adminapi.Effect{}, adminapi.Explanation{}, adminapi.Peer{}, tables.Stats{}, adminapi.Topics{}, relayedRequest{}, relayedResponse{},
 	} {
 		checkKeys(t, reflect.TypeOf(v))
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/replicated"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -29,13 +29,13 @@ func TestReasonsStayShort(t *testing.T) {
 
 // Of a map for each user the largest are named, and the others are counted.
 func TestTablesRouteSummarizesBeyondLimit(t *testing.T) {
-	var all []replicated.TableStats
+	var all []tables.Stats
 	for i := range 5000 {
-		all = append(all, replicated.TableStats{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
+		all = append(all, tables.Stats{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
 	}
 	got := largest(all)
 	last := got[len(got)-1]
-	if want := (replicated.TableStats{Type: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
+	if want := (tables.Stats{Type: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
 		t.Errorf("got %d tables, the last of them %v, want 1001 and %v", len(got), last, want)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/pando-go/pando/clusterd"
-	"github.com/pando-go/pando/clusterd/replicated"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/ring"
 )
 
@@ -13,19 +13,19 @@ func (h *Handler) tables(r *http.Request) (any, error) {
 	if err := h.requireToken(r); err != nil { // a name may contain a user's ID
 		return nil, err
 	}
-	list, err := replicated.TablesOf(h.node)
-	if err != nil {
+	all := tables.Of(h.node)
+	if all == nil {
 		return nil, refuse(http.StatusNotFound, "this program has no replicated data: replicated.Host is not installed")
 	}
-	return append([]replicated.TableStats{}, largest(list)...), nil
+	return append([]tables.Stats{}, largest(all.Stats())...), nil
 }
 
 // largest folds the tables beyond maxListed into one row. The list is sorted by size.
-func largest(list []replicated.TableStats) []replicated.TableStats {
+func largest(list []tables.Stats) []tables.Stats {
 	if len(list) <= maxListed {
 		return list
 	}
-	rest := replicated.TableStats{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
+	rest := tables.Stats{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
 	for _, t := range list[maxListed:] {
 		rest.Keys, rest.Bytes = rest.Keys+t.Keys, rest.Bytes+t.Bytes
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgimport"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 const wrongPassword = "hunter2"
@@ -98,9 +99,9 @@ func TestSystemCopyToPostgres(t *testing.T) {
 	s.pandoctl(copyArgs(s.dirs, saved), 2, "cannot be combined")
 	s.pandoctl(copyArgs(s.dirs, "-postgres", strings.Replace(s.url, "@", wrongPassword+"@", 1)), 1, "wrong user name or password")
 	s.interruptCopy()
-	s.cutCopy((*postgrestest.Commit).Disconnect)
+	s.cutCopy((*pgtest.Commit).Disconnect)
 	s.awaitSQL(`to_regclass('pando.entities') IS NULL`)
-	s.cutCopy((*postgrestest.Commit).Deliver)
+	s.cutCopy((*pgtest.Commit).Deliver)
 	s.pandoctl(copyArgs(s.dirs), 0, "was already complete", "6 states, 1 timers, 1 tasks", "1 parked", "1 idempotency keys",
 		"403 events", "offsets: takings", "left behind: kind turnstile of package durable, with 1 entities")
 	s.copyBackup(saved)
@@ -179,8 +180,8 @@ func (s *movingShop) interruptCopy() {
 	}
 }
 
-func (s *movingShop) cutCopy(fault func(*postgrestest.Commit)) {
-	proxy := postgrestest.NewProxy(s, s.url)
+func (s *movingShop) cutCopy(fault func(*pgtest.Commit)) {
+	proxy := pgtest.NewProxy(s, s.url)
 	proxy.CutCommit("put_entity", fault)
 	s.pandoctl(copyArgs(s.dirs, "-postgres", proxy.URL()), 1, "did not confirm the commit", "run the command again")
 }

@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
-	"github.com/pando-go/pando/clusterd/replicated"
 )
 
 // This file prints topics, replicated data and the ring.
@@ -21,7 +21,7 @@ func printTopics(w io.Writer, v adminapi.Topics) {
 	}
 }
 
-func printTables(w io.Writer, v []replicated.TableStats) {
+func printTables(w io.Writer, v []tables.Stats) {
 	row(w, "KEYS", "BYTES", "TYPE", "NAME")
 	for _, t := range v {
 		row(w, t.Keys, t.Bytes, t.Type, t.Name)

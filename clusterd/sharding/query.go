@@ -88,11 +88,6 @@ func table(n nodeState, kind string) []Range {
 	return list
 }
 
-// CountInSlot returns how many entities of a kind run in a slot on this node.
-func CountInSlot(n *clusterd.Node, kind string, slot uint16) int {
-	return len(idsInSlot(wrapNode(n), kind, slot, -1))
-}
-
 // IDsInSlot returns the sorted ids of up to limit entities of a kind that are running in a slot on
 // this node. A negative limit means no limit.
 func IDsInSlot(n *clusterd.Node, kind string, slot uint16, limit int) []string {

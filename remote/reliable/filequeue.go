@@ -209,15 +209,15 @@ func (q *FileQueue) rewrite(s State) error {
 }
 
 // load reads the file; no file is an empty queue.
-func (q *FileQueue) load() (*MemoryQueue, error) {
+func (q *FileQueue) load() (*memoryQueue, error) {
 	data, err := os.ReadFile(q.Path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return NewMemoryQueue(), nil
+		return &memoryQueue{state: State{Stream: NewStream()}}, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	all, at := new(MemoryQueue), 0
+	all, at := new(memoryQueue), 0
 	for {
 		kind, number, body, size := cutRecord(data[at:])
 		if size == 0 {

@@ -64,7 +64,7 @@ func NewStream() uint64 {
 }
 
 // noQueue is the queue of a producer that was given none. It stores nothing: the actor has
-// all that is unconfirmed, and is never restarted. A [MemoryQueue] would also keep what the
+// all that is unconfirmed, and is never restarted. [NewMemoryQueue] would also keep what the
 // workers of a pool confirm while one older message is stuck.
 type noQueue struct{}
 
@@ -72,20 +72,19 @@ func (noQueue) Open() (State, error)        { return State{Stream: NewStream(), 
 func (noQueue) Append(uint64, []byte) error { return nil }
 func (noQueue) Confirm(uint64) error        { return nil }
 
-// MemoryQueue is an in-memory [Queue]. It survives a restart of the producer, but not of the
-// process.
-type MemoryQueue struct {
+// memoryQueue is the result of [NewMemoryQueue].
+type memoryQueue struct {
 	mu    sync.Mutex
 	state State
 }
 
-// NewMemoryQueue returns an empty queue.
-func NewMemoryQueue() *MemoryQueue {
-	return &MemoryQueue{state: State{Stream: NewStream()}}
+// NewMemoryQueue returns an empty queue in memory. It survives a restart of the producer, but not of the process.
+func NewMemoryQueue() Queue {
+	return &memoryQueue{state: State{Stream: NewStream()}}
 }
 
 // Open starts a new epoch and returns the stored state.
-func (q *MemoryQueue) Open() (State, error) {
+func (q *memoryQueue) Open() (State, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.state.Epoch++
@@ -95,7 +94,7 @@ func (q *MemoryQueue) Open() (State, error) {
 }
 
 // Append stores a message. It fails if seq is out of order.
-func (q *MemoryQueue) Append(seq uint64, message []byte) error {
+func (q *memoryQueue) Append(seq uint64, message []byte) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if want := q.state.last() + 1; seq != want {
@@ -106,7 +105,7 @@ func (q *MemoryQueue) Append(seq uint64, message []byte) error {
 }
 
 // Confirm drops all messages up to seq. It fails if seq was not appended.
-func (q *MemoryQueue) Confirm(seq uint64) error {
+func (q *memoryQueue) Confirm(seq uint64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if seq <= q.state.Confirmed {

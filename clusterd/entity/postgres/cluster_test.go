@@ -22,6 +22,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/node/harness"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/remote/memnet"
 )
@@ -196,7 +197,7 @@ func (db *database) differs(query, want string) error {
 }
 
 // proxied returns a pool whose connections can be cut.
-func (db *database) proxied() (*pgxpool.Pool, *postgrestest.Proxy) {
-	proxy := postgrestest.NewProxy(db.t, db.url)
+func (db *database) proxied() (*pgxpool.Pool, *pgtest.Proxy) {
+	proxy := pgtest.NewProxy(db.t, db.url)
 	return connect(db.t, proxy.URL()).Pool, proxy
 }

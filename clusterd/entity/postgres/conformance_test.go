@@ -39,7 +39,7 @@ var backends = map[string]func(*testing.T) func(node int) entity.Backend{
 		return onEachNode(small.New(connectWith(t, pgtest.Start(t).OrdinaryRole(t), 1).Pool))
 	},
 	"pgbouncer": func(t *testing.T) func(int) entity.Backend {
-		return onEachNode(small.New(connect(t, postgrestest.PgBouncer(t, postgrestest.Database(t))).Pool))
+		return onEachNode(small.New(connect(t, pgtest.PgBouncer(t, postgrestest.Database(t))).Pool))
 	},
 }
 

@@ -19,7 +19,7 @@ func TestSystemTextSurvivesOtherClientEncoding(t *testing.T) {
 	t.Parallel()
 	c, db := newCluster(t), newDatabase(t)
 	db.exec(`ALTER DATABASE ` + db.Config().ConnConfig.Database + ` SET client_encoding = 'LATIN1'`)
-	for i, url := range []string{db.url, postgrestest.PgBouncer(t, db.url)} {
+	for i, url := range []string{db.url, pgtest.PgBouncer(t, db.url)} {
 		latin1, id := connect(t, url), fmt.Sprint("zürich", i)
 		n := c.start(small.New(latin1.Pool))
 		c.must(note.Call(c.Context(), c, id, "café 東京"))

@@ -13,7 +13,6 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
@@ -170,7 +169,7 @@ func TestSystemConnectionsToDemotedPrimaryAreReplaced(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
 	for name, through := range map[string]func(testing.TB, string) string{
-		"direct": func(_ testing.TB, url string) string { return url }, "pgbouncer": postgrestest.PgBouncer,
+		"direct": func(_ testing.TB, url string) string { return url }, "pgbouncer": pgtest.PgBouncer,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c, old := newCluster(t), pgtest.Start(t)

@@ -13,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 const totalBalance = `SELECT sum((state->'Balance')::int) FROM pando.entities`
@@ -46,14 +47,14 @@ func TestSystemCommitWithUnknownOutcomeAppliesOnce(t *testing.T) {
 	pool, proxy := db.proxied()
 	c.start(small.New(pool))
 	overtaken, delivered := make(chan none), make(chan none)
-	late := func(commit *postgrestest.Commit) {
+	late := func(commit *pgtest.Commit) {
 		defer close(delivered)
 		commit.Disconnect()
 		await(t.Context(), overtaken)
 		commit.Deliver()
 	}
 	var turns atomic.Int64
-	for _, fault := range []func(*postgrestest.Commit){(*postgrestest.Commit).Disconnect, (*postgrestest.Commit).Deliver, late} {
+	for _, fault := range []func(*pgtest.Commit){(*pgtest.Commit).Disconnect, (*pgtest.Commit).Deliver, late} {
 		proxy.CutCommit("put_entity", fault)
 		c.do("ada", func(t *turn) { t.State.Balance++; turns.Add(1) })
 		c.must(db.differs(totalBalance, fmt.Sprint(turns.Load())))
@@ -160,7 +161,7 @@ func TestSystemOutage(t *testing.T) {
 	pool, proxy := db.proxied()
 	n := c.start(shortLease.New(pool))
 	c.add("cached", 1, 1)
-	proxy.CutCommit("put_entity", func(commit *postgrestest.Commit) { commit.Deliver(); proxy.Block() })
+	proxy.CutCommit("put_entity", func(commit *pgtest.Commit) { commit.Deliver(); proxy.Block() })
 	c.eventually(func() error {
 		return differs("unknown", errors.Is(c.tryNote("in flight")(), entity.ErrUnknownOutcome), true)
 	})

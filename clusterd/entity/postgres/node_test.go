@@ -146,7 +146,7 @@ func TestSystemStartRefusesBadSettings(t *testing.T) {
 func TestSystemPodsThatStartTogetherFormOneCluster(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
-	p := newPods(t, postgrestest.PgBouncer(t, postgrestest.Database(t)))
+	p := newPods(t, pgtest.PgBouncer(t, postgrestest.Database(t)))
 	p.serve("five started together", p.create(5)...)
 }
 
@@ -210,7 +210,7 @@ func TestSystemPodsReplaceMajorityWithoutDatabase(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
 	url := postgrestest.Database(t)
-	proxy := postgrestest.NewProxy(t, url)
+	proxy := pgtest.NewProxy(t, url)
 	p := newPods(t, proxy.URL())
 	majority := p.create(2)
 	p.url = url
@@ -233,10 +233,10 @@ func inMemoryKind() []clusterd.Service {
 func TestSystemNewPodBesideClusterWithoutDatabase(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
-	start := func(t *testing.T, services []clusterd.Service) (p *pods, proxy *postgrestest.Proxy, old, next *node) {
+	start := func(t *testing.T, services []clusterd.Service) (p *pods, proxy *pgtest.Proxy, old, next *node) {
 		t.Parallel()
 		url := postgrestest.Database(t)
-		proxy = postgrestest.NewProxy(t, url)
+		proxy = pgtest.NewProxy(t, url)
 		p = newSteadyPods(t, proxy.URL())
 		p.cfg.Cluster.Services = services
 		old = p.create(1)[0]
@@ -290,7 +290,7 @@ func TestSystemPodsStartWithFullMeta(t *testing.T) {
 func TestSystemPodsKeepMembershipInOutage(t *testing.T) {
 	longtest.Only(t)
 	t.Parallel()
-	proxy := postgrestest.NewProxy(t, postgrestest.Database(t))
+	proxy := pgtest.NewProxy(t, postgrestest.Database(t))
 	p := newPods(t, proxy.URL())
 	n := p.create(1)[0]
 	p.serve("started", n)

@@ -16,6 +16,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // bareSink runs transactions of a sink without entities.
@@ -55,7 +56,7 @@ func TestSystemQueuedStatementsKeepTheirOrder(t *testing.T) {
 	for name, via := range map[string]func(testing.TB, string) string{
 		"direct":          func(_ testing.TB, url string) string { return url },
 		"simple protocol": func(_ testing.TB, url string) string { return url + "&default_query_exec_mode=simple_protocol" },
-		"pgbouncer":       postgrestest.PgBouncer,
+		"pgbouncer":       pgtest.PgBouncer,
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := connect(t, via(t, postgrestest.Database(t)))

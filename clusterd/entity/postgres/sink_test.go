@@ -12,11 +12,11 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/backend/postgres/pgstore"
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 var pages = entity.NewProjection("pages")
@@ -71,14 +71,14 @@ func TestSystemSinkAppliesEachEventOnce(t *testing.T) {
 			c, id := newSinkCluster(db, pool), idIn(0, "ada")
 			first := c.start(backend(0))
 			c.wantPages(db, "")
-			late := func(commit *postgrestest.Commit) { // the retry waits for the offset's row
+			late := func(commit *pgtest.Commit) { // the retry waits for the offset's row
 				commit.Disconnect()
 				time.Sleep(300 * time.Millisecond)
 				commit.Deliver()
 			}
-			for i, fault := range []func(*postgrestest.Commit){(*postgrestest.Commit).Disconnect, (*postgrestest.Commit).Deliver, late} {
+			for i, fault := range []func(*pgtest.Commit){(*pgtest.Commit).Disconnect, (*pgtest.Commit).Deliver, late} {
 				cut := make(chan none)
-				proxy.CutCommit("INTO pages", func(commit *postgrestest.Commit) { fault(commit); close(cut) })
+				proxy.CutCommit("INTO pages", func(commit *pgtest.Commit) { fault(commit); close(cut) })
 				c.write(id, fmt.Sprint(i))
 				<-cut
 				c.wantPages(db, strings.Join(numberTexts(i+1), " "))
@@ -101,7 +101,7 @@ func TestSystemRebuildSpansPagesThroughPgBouncer(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
 	db := newDatabase(t)
-	pool := connect(t, postgrestest.PgBouncer(t, db.url)).Pool
+	pool := connect(t, pgtest.PgBouncer(t, db.url)).Pool
 	c := newSinkCluster(db, pool)
 	c.start(small.New(pool))
 	c.wantPages(db, "")

@@ -94,11 +94,7 @@ func Peek(n *clusterd.Node, kind, id string, into proto.Message) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return peek(r, kind, id, into)
-}
-
-func peek(state *shardstate.State, kind, id string, into proto.Message) (bool, error) {
-	rec := state.Get(shardstate.Key{Kind: kind, ID: id})
+	rec := r.Get(shardstate.Key{Kind: kind, ID: id})
 	if rec == nil {
 		return false, nil
 	}

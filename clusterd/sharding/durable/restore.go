@@ -22,15 +22,9 @@ func Restore(ctx context.Context, into, copies []store.Store, progress func(done
 	return layout.Restore(ctx, into, copies, progress)
 }
 
-// CheckCopies returns an error unless [Restore] would find every shard, undamaged, in the backups.
-func CheckCopies(copies []store.Store) error {
-	_, err := UncertainShards(copies)
-	return err
-}
-
 // UncertainShards returns the number of shards that are in so few of the backups that acknowledged
-// writes may be missing. Backups from half of a shard's voters, rounded up, are enough. The error is
-// that of [CheckCopies].
+// writes may be missing. Backups from half of a shard's voters, rounded up, are enough. It returns an
+// error unless [Restore] would find every shard, undamaged, in the backups.
 func UncertainShards(copies []store.Store) (shards int, err error) {
 	return layout.UncertainShards(copies)
 }

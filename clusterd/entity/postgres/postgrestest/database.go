@@ -2,7 +2,6 @@ package postgrestest
 
 import (
 	"crypto/rand"
-	"net/url"
 	"os"
 	"strings"
 	"sync"
@@ -40,7 +39,7 @@ func Database(t testing.TB) string {
 		}
 		server = sharedServer(t).URL()
 	}
-	u := parseURL(t, server)
+	u := pgtest.ParseURL(t, server)
 	name := "pando_test_" + strings.ToLower(rand.Text())
 	if _, err := pgtest.Execute(server, "CREATE DATABASE "+name); err != nil {
 		t.Fatalf("postgrestest: create a database: %v", err)
@@ -62,25 +61,4 @@ func sharedServer(t testing.TB) *pgtest.Server {
 		shared.server = pgtest.NewServer(t, nil)
 	}
 	return shared.server
-}
-
-func parseURL(t testing.TB, s string) *url.URL {
-	t.Helper()
-	u, err := url.Parse(s)
-	location, _, _ := strings.Cut(s, "?")
-	if err != nil || u.Hostname() == "" || strings.Count(location, "@") > 1 { // errors would quote part of the password as the host
-		t.Fatal("postgrestest: the URL must have the form postgres://user:password@host:port/database")
-	}
-	if u.Port() == "" {
-		u.Host += ":5432"
-	}
-	return u
-}
-
-// redirect returns u with another address, which is reached without TLS.
-func redirect(u url.URL, address string) string {
-	q := u.Query()
-	q.Set("sslmode", "disable")
-	u.Host, u.RawQuery = address, q.Encode()
-	return u.String()
 }

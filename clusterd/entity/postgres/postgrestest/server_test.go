@@ -26,9 +26,9 @@ func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {
 	if _, err := pgtest.Execute(server.URL(), "CREATE TABLE numbers (n int)"); err != nil {
 		t.Fatal(err)
 	}
-	proxy := NewProxy(t, server.URL())
+	proxy := pgtest.NewProxy(t, server.URL())
 	pool := connect(proxy.URL())
-	for n, fault := range []func(*Commit){(*Commit).Disconnect, (*Commit).Deliver} {
+	for n, fault := range []func(*pgtest.Commit){(*pgtest.Commit).Disconnect, (*pgtest.Commit).Deliver} {
 		proxy.CutCommit("numbers", fault)
 		err := pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 			_, err := tx.Exec(ctx, "INSERT INTO numbers VALUES ($1)", n)
@@ -44,7 +44,7 @@ func TestSystemOnlyDeliveredCommitSurvivesCrash(t *testing.T) {
 	}
 	server.Restart(t)
 	var got []int
-	err := connect(PgBouncer(t, server.URL())).QueryRow(ctx, "SELECT array_agg(n) FROM numbers").Scan(&got)
+	err := connect(pgtest.PgBouncer(t, server.URL())).QueryRow(ctx, "SELECT array_agg(n) FROM numbers").Scan(&got)
 	if err != nil || !slices.Equal(got, []int{1}) {
 		t.Errorf("rows = %v, %v, want [1]", got, err)
 	}

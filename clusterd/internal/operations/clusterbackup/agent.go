@@ -14,9 +14,9 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/gossipstore/tables"
 	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup/cut"
 	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
-	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/store"
 )
 
@@ -168,8 +168,8 @@ func (a *Agent) accepts(token string) bool {
 
 // open starts a session that ends with ctx at the latest.
 func (a *Agent) open(ctx context.Context, req request) (frame, error) {
-	tables, _ := replicated.TablesOf(a.node) // none if the service is not installed
-	inv := inventory{Stores: slices.Sorted(maps.Keys(a.cfg.Stores)), Replicated: len(tables) > 0, Denied: !a.accepts(req.Token)}
+	replicated := tables.Of(a.node).Stats() // none if the service is not installed
+	inv := inventory{Stores: slices.Sorted(maps.Keys(a.cfg.Stores)), Replicated: len(replicated) > 0, Denied: !a.accepts(req.Token)}
 	if a.shards != nil {
 		inv.Shards = a.shards.HostedShards()
 	}

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/entity"
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 var rounds = flag.Int("rounds", 1, "how often TestSystemBank injects each fault")
@@ -56,10 +56,10 @@ const callSQL, sendSQL, projectionSQL = "put_call", "put_received", "INTO sums"
 
 // holdCommit waits until a node commits a statement, and holds that back. The node never gets a reply.
 // The caller may deliver the commit, and must then cut the connection.
-func (b *cluster) holdCommit(n *node, statement string) (_ *postgrestest.Commit, cut func()) {
+func (b *cluster) holdCommit(n *node, statement string) (_ *pgtest.Commit, cut func()) {
 	b.Helper()
-	held, done := make(chan *postgrestest.Commit, 1), make(chan struct{})
-	n.proxy.CutCommit(statement, func(c *postgrestest.Commit) {
+	held, done := make(chan *pgtest.Commit, 1), make(chan struct{})
+	n.proxy.CutCommit(statement, func(c *pgtest.Commit) {
 		held <- c
 		select {
 		case <-done:
@@ -81,7 +81,7 @@ func (b *cluster) awaitTakeover(from *node) {
 }
 
 // deliverFenced delivers a commit, and checks that the database ran it without writing to any shard.
-func (b *cluster) deliverFenced(commit *postgrestest.Commit) {
+func (b *cluster) deliverFenced(commit *pgtest.Commit) {
 	b.Helper()
 	before := time.Now()
 	commit.Deliver()
@@ -91,7 +91,7 @@ func (b *cluster) deliverFenced(commit *postgrestest.Commit) {
 // cutCommits loses commits, loses their replies, and delivers one after its node has repeated it.
 func (b *cluster) cutCommits() {
 	for _, statement := range []string{callSQL, sendSQL, projectionSQL} {
-		for _, fault := range []func(*postgrestest.Commit){(*postgrestest.Commit).Disconnect, (*postgrestest.Commit).Deliver} {
+		for _, fault := range []func(*pgtest.Commit){(*pgtest.Commit).Disconnect, (*pgtest.Commit).Deliver} {
 			commit, cut := b.holdCommit(b.busiest(), statement)
 			fault(commit)
 			cut()

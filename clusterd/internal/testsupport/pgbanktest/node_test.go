@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/bank"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // node is a process that has its own proxy to the database.
@@ -24,14 +24,14 @@ type node struct {
 	exited       chan struct{}
 	logPath      string
 	address, web string
-	proxy        *postgrestest.Proxy
+	proxy        *pgtest.Proxy
 }
 
 // start runs a node at a new address. Without seeds it forms a new cluster.
 func (b *cluster) start(seeds []*node) *node {
 	n := &node{
 		cmd: exec.Command(os.Args[0], addresses(seeds)...), exited: make(chan struct{}),
-		logPath: filepath.Join(b.TempDir(), "log"), proxy: postgrestest.NewProxy(b, b.server.URL()),
+		logPath: filepath.Join(b.TempDir(), "log"), proxy: pgtest.NewProxy(b, b.server.URL()),
 	}
 	log, err := os.Create(n.logPath)
 	b.must(err)

@@ -24,8 +24,14 @@ server_login_retry = 1
 `
 
 // PgBouncer starts PgBouncer in transaction mode in front of a database, until the test ends. It
-// returns its address.
-func PgBouncer(t testing.TB, u *url.URL) (address string) {
+// returns a URL for pgx that turns off named prepared statements, which older versions do not support.
+func PgBouncer(t testing.TB, databaseURL string) string {
+	t.Helper()
+	u := ParseURL(t, databaseURL)
+	return Redirect(*u, startPgBouncer(t, u)) + "&default_query_exec_mode=exec"
+}
+
+func startPgBouncer(t testing.TB, u *url.URL) (address string) {
 	t.Helper()
 	program, dir := find(t, "pgbouncer", "/usr/sbin"), tempDir(t)
 	var p *process

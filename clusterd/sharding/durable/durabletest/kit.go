@@ -20,6 +20,7 @@
 package durabletest
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -27,6 +28,8 @@ import (
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/actortest"
+	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 )
 
@@ -34,7 +37,7 @@ import (
 // function that Run calls.
 type Kit struct {
 	*actortest.Kit
-	alone *durable.Alone
+	alone *entities.Alone
 	net   *network
 }
 
@@ -89,22 +92,47 @@ func (k *Kit) Restart() {
 func (k *Kit) State(kind durable.AnyKind, id string, into proto.Message) bool {
 	k.Helper()
 	k.Settle()
-	ok, err := k.alone.State(kind.KindName(), id, into)
-	if err != nil {
+	rec := k.record(kind, id)
+	if rec == nil {
+		return false
+	}
+	if err := rec.Read(into); err != nil {
 		k.Fatalf("durabletest: state of %s: %v", id, err)
 	}
-	return ok
+	return true
+}
+
+// record returns what is stored of an entity, or nil.
+func (k *Kit) record(kind durable.AnyKind, id string) *shardstate.Record {
+	return k.alone.State(0).Get(shardstate.Key{Kind: kind.KindName(), ID: id})
 }
 
 // Timers settles and returns when the timers of an entity are due, by name.
 func (k *Kit) Timers(kind durable.AnyKind, id string) map[string]time.Time {
 	k.Settle()
-	return k.alone.Timers(kind.KindName(), id)
+	due := map[string]time.Time{}
+	if rec := k.record(kind, id); rec != nil {
+		for _, t := range slices.Backward(rec.Timers) { // a due timer hides its successor
+			due[t.PublicName()] = time.Unix(0, t.Due)
+		}
+	}
+	return due
+}
+
+// Sent is a message of durable.Context.Send.
+type Sent struct {
+	// Kind and ID name the receiver. If it is not a durable entity, Kind is empty and ID is the text
+	// of its ref.
+	Kind, ID string
+	Message  proto.Message
 }
 
 // Sent settles and returns what entities have sent each other by durable.Context.Send so
 // far, in order.
-func (k *Kit) Sent() []durable.Sent {
+func (k *Kit) Sent() (all []Sent) {
 	k.Settle()
-	return k.alone.Sent()
+	for _, s := range k.alone.Sent() {
+		all = append(all, Sent(s))
+	}
+	return all
 }

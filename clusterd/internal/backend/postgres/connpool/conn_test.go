@@ -10,7 +10,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
@@ -71,7 +70,7 @@ func callsHookAfterAbort(t *testing.T, server *pgtest.Server) {
 
 func cancelsThroughPooler(t *testing.T, server *pgtest.Server) {
 	const sleeping = ` FROM pg_stat_activity WHERE wait_event = 'PgSleep'`
-	p := open(t, postgrestest.PgBouncer(t, server.URL()))
+	p := open(t, pgtest.PgBouncer(t, server.URL()))
 	p.cancelTimeout = time.Hour
 	for _, abort := range []bool{false, true} {
 		ctx, cancel := context.WithCancel(t.Context())

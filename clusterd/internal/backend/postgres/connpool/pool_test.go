@@ -11,7 +11,6 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
@@ -155,7 +154,7 @@ func TestSystemCancelledWaitForStandbyIsUnconfirmed(t *testing.T) {
 	server := pgtest.Start(t, "synchronous_standby_names=missing", "synchronous_commit=off")
 	server.Query(t, "CREATE TABLE t (); CHECKPOINT")
 	const insert = "INSERT INTO t DEFAULT VALUES"
-	for _, url := range []string{server.URL(), postgrestest.PgBouncer(t, server.URL())} {
+	for _, url := range []string{server.URL(), pgtest.PgBouncer(t, server.URL())} {
 		p, errs := open(t, url), make(chan error, 1)
 		for name, commit := range map[string]func() error{
 			"Send": func() error { return p.send(Write, Timeout, insert) },

@@ -8,7 +8,6 @@ import (
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
@@ -17,7 +16,7 @@ func TestSystemJoinSecretStaysOutOfServerLog(t *testing.T) {
 	longtest.Only(t)
 	server := pgtest.Start(t, "log_statement=all", "log_parameter_max_length_on_error=-1", "log_error_verbosity=verbose")
 	ctx, direct, secret := t.Context(), server.OrdinaryRole(t), rand.Text()+rand.Text()
-	for _, url := range []string{direct, postgrestest.PgBouncer(t, direct)} {
+	for _, url := range []string{direct, pgtest.PgBouncer(t, direct)} {
 		pool := must(pgxpool.New(ctx, url))
 		defer pool.Close()
 		db := must(Open(ctx, pool, Config{Shards: 1}))

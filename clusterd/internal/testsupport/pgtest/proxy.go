@@ -1,4 +1,4 @@
-package postgrestest
+package pgtest
 
 import (
 	"bufio"
@@ -10,8 +10,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-
-	"github.com/pando-go/pando/clusterd/internal/testsupport/pgtest"
 )
 
 // Proxy forwards connections to a database, without TLS, and injects network faults. Its methods may be
@@ -33,12 +31,12 @@ type interceptor struct {
 // NewProxy starts a proxy for a database, until the test ends.
 func NewProxy(t testing.TB, databaseURL string) *Proxy {
 	t.Helper()
-	u := parseURL(t, databaseURL)
+	u := ParseURL(t, databaseURL)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
-		t.Fatalf("postgrestest: %v", err)
+		t.Fatalf("pgtest: %v", err)
 	}
-	p := &Proxy{url: redirect(*u, l.Addr().String()), target: u.Host, clients: map[net.Conn]bool{}}
+	p := &Proxy{url: Redirect(*u, l.Addr().String()), target: u.Host, clients: map[net.Conn]bool{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	wg.Go(func() {
@@ -147,14 +145,14 @@ func (p *Proxy) serve(ctx context.Context, client net.Conn) {
 
 // forward copies requests until a connection fails or a commit is intercepted.
 func (p *Proxy) forward(client io.Reader, server io.Writer) (request []byte, fault func(*Commit)) {
-	startup, err := pgtest.ReadMessage(client, 4)
+	startup, err := ReadMessage(client, 4)
 	if err == nil {
 		_, err = server.Write(startup)
 	}
 	s := session{prepared: map[string]string{}}
 	for err == nil {
 		var msg []byte
-		if msg, err = pgtest.ReadMessage(client, 5); err != nil {
+		if msg, err = ReadMessage(client, 5); err != nil {
 			break
 		}
 		request = append(request, msg...)
