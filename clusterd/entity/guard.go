@@ -45,7 +45,7 @@ func (e Event[E, S]) of(*S) operation {
 //
 // A guard also covers the aliases of its operations, and an Allow without operations admits nobody. An
 // undeclared error or a panic fails the call with [ErrPermanent]. The guard gets its own copy of the state,
-// so a guarded call decodes it twice. Guards are not stored: a node whose program lacks one does not apply
+// so its changes have no effect. Guards are not stored: a node whose program lacks one does not apply
 // it, and a node that lacks the whole kind refuses its History.
 func (k *Kind[S]) Allow(guard func(*View[S]) error, ops ...Operation[S]) Handler {
 	listed := make([]operation, len(ops))

@@ -152,7 +152,7 @@ func (x *indexDecl) declaration() []byte {
 func (x *indexDecl) entry(f entryFunc) func(*typed.Turn, []byte) (string, string, []byte) {
 	return func(t *typed.Turn, stored []byte) (string, string, []byte) {
 		state := x.kind.state.New()
-		if failure := x.kind.load(t.Context, t.System, stored, state); failure != nil {
+		if _, failure := x.kind.read(t, stored, state, false); failure != nil {
 			t.Abort(failure)
 			return "", "", nil
 		}

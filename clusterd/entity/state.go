@@ -66,6 +66,29 @@ func (d *kindDecl) decodeVersion(ctx context.Context, sys *actor.System, version
 	return l, failure
 }
 
+// read is like decode, for a function of a turn. It copies or takes the turn's spare value instead if there is one,
+// and leaves one if that is wanted.
+func (d *kindDecl) read(t *typed.Turn, stored []byte, state any, writable bool) (l loaded, failure *durablepb.Outcome) {
+	spare := &t.Spare
+	if spare.Value == nil || !bytes.Equal(spare.Stored, stored) {
+		l, failure = d.decode(t.Context, t.System, stored, state, writable)
+		// A conversion may create any value, and unknown fields belong to the value that was decoded.
+		if spare.Wanted && failure == nil && l.version == d.version && l.unknown == nil && d.state.CanCopy() {
+			spare.Value, spare.Stored = d.state.New(), stored
+			d.state.Copy(spare.Value, state)
+		}
+		return l, failure
+	}
+	if spare.Wanted {
+		d.state.Copy(state, spare.Value)
+	} else {
+		reflect.ValueOf(state).Elem().Set(reflect.ValueOf(spare.Value).Elem())
+		*spare = typed.SpareState{}
+	}
+	l.version, l.data = shardstate.SplitState(stored)
+	return l, nil
+}
+
 // refuseNewer also alerts the operator, unless sys is nil or an upgraded node may take over the entity.
 func (d *kindDecl) refuseNewer(sys *actor.System, version int) *durablepb.Outcome {
 	text := fmt.Sprintf("the stored state has version %d, and this node writes version %d", version, d.version)
@@ -100,7 +123,7 @@ func runTurn[S any](k *kindDecl, t *typed.Turn, h *host, invoke invoker[*Context
 
 // beginTurn decodes the turn's state into *state. before is the encoding that it has while it is unchanged.
 func (d *kindDecl) beginTurn(t *typed.Turn, state any) (l loaded, before []byte, failure *durablepb.Outcome) {
-	l, failure = d.decode(t.Context, t.System, t.Record.State, state, true)
+	l, failure = d.read(t, t.Record.State, state, true)
 	before = l.data
 	if failure == nil && (l.version != d.version || l.unknown != nil) {
 		before, _ = d.state.Encode(state) // after an error, any valid state counts as changed

@@ -23,7 +23,7 @@ type View[S any] struct {
 // runView calls invoke with a view of the turn's entity.
 func runView[S any](k *kindDecl, t *typed.Turn, invoke invoker[*View[S]]) *durablepb.Outcome {
 	state := new(S)
-	if failure := k.load(t.Context, t.System, t.Record.State, state); failure != nil {
+	if _, failure := k.read(t, t.Record.State, state, false); failure != nil {
 		return failure
 	}
 	v := &View[S]{ID: t.ID, State: state, scope: scope{Context: t.Context, turn: t}}

@@ -30,7 +30,10 @@ func (m *Method) Denial(t *Turn) *durablepb.Outcome {
 	if m.Guard == nil {
 		return nil
 	}
-	return m.Guard(t)
+	t.Spare.Wanted = true // by the handler
+	denial := m.Guard(t)
+	t.Spare.Wanted = false
+	return denial
 }
 
 // RunCall is like Run, for a call. Unlike timers and sends, calls must pass the guard.

@@ -140,7 +140,8 @@ func wantedEntries(t *Turn) (all []indexEntry) {
 	if state == nil {
 		state = t.Record.State
 	}
-	for _, x := range t.Kind.Indexes {
+	for i, x := range t.Kind.Indexes {
+		t.Spare.Wanted = i < len(t.Kind.Indexes)-1
 		all = append(all, x.entryFor(t, state))
 	}
 	return all
