@@ -17,12 +17,17 @@ import (
 
 // newTurn prepares a turn on a copy of the entity, including its uncommitted changes.
 func (x *turnExecutor) newTurn(a *activation, in *durablepb.Invocation) *typed.Turn {
-	t := &typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: &x.rt.caller.Clock, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
+	t := new(typed.Turn)
+	x.initTurn(t, a, in)
+	return t
+}
+
+func (x *turnExecutor) initTurn(t *typed.Turn, a *activation, in *durablepb.Invocation) {
+	*t = typed.Turn{Context: x.run.ctx, System: x.rt.sys, Clock: &x.rt.caller.Clock, Shard: x.run.state, Kind: a.typed, ID: a.key.ID, In: in}
 	t.Origin.Source, t.Indexer = caps.Stored, x.indexer
 	if a.rec != nil {
 		t.Record = *a.rec
 	}
-	return t
 }
 
 // reserveHandler takes a handler slot for storedWork. If there is none, the entity waits for one.

@@ -2,7 +2,6 @@ package entities
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"slices"
 	"sync/atomic"
@@ -199,23 +198,50 @@ func (x *turnExecutor) startQuery(a *activation, c *openCall) {
 		if decodes && class == callWork && a.rec != nil && len(a.rec.State) >= largeStateBytes {
 			run = x.rt.host.largeQueries.limit(run)
 		}
-		x.runner.start(&runningTurn{a: a, class: class, source: turnSource{method: c.method}, run: run, finish: func(outcome *durablepb.Outcome) {
-			if len(outcome.Result) > typed.MaxBytes {
-				outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
-			}
-			x.reply(a, c, outcome)
-		}}, x.newCallTurn(a, c))
+		t := x.newCallTurn(a, c)
+		t.run, t.finish = run, t.finishQuery
+		x.runner.start(&t.runningTurn, &t.turn)
 	}
 }
 
+// callTurn is the turn of a call. It holds all parts that live as long, so that they take one allocation.
+type callTurn struct {
+	runningTurn
+	x       *turnExecutor
+	open    *openCall
+	turn    typed.Turn
+	request durablepb.Invocation
+	limited deadlineContext // see setTimeout
+
+	replay *durablepb.Outcome // nil if the idempotency key is new
+	// handled is set once the handler is called. Only the handler's outcome is stored under the key.
+	handled atomic.Bool
+}
+
 // newCallTurn prepares the turn of a call. The identity is only in its context, so it is never stored.
-func (x *turnExecutor) newCallTurn(a *activation, c *openCall) *typed.Turn {
-	t := x.newTurn(a, &durablepb.Invocation{Request: c.latest.Request, Trace: c.header, OptionalFields: c.latest.OptionalFields})
-	t.Origin.Source, t.Key = caps.Call, c.ownKey()
+func (x *turnExecutor) newCallTurn(a *activation, c *openCall) *callTurn {
+	t := &callTurn{x: x, open: c}
+	t.a, t.class, t.source.method = a, classOf(c.call), c.method
+	t.request.Request, t.request.Trace, t.request.OptionalFields = c.latest.Request, c.header, c.latest.OptionalFields
+	x.initTurn(&t.turn, a, &t.request)
+	t.turn.Origin.Source, t.turn.Key = caps.Call, c.ownKey()
 	if who := c.latest.Identity(); who != nil {
-		t.Context = typed.WithIdentity(t.Context, who)
+		t.turn.Context = typed.WithIdentity(t.turn.Context, who)
 	}
 	return t
+}
+
+// setTimeout limits the turn's context. Its finish function must cancel that.
+func (t *callTurn) setTimeout(d time.Duration) {
+	t.limited.parent, t.limited.deadline = t.turn.Context, time.Now().Add(d)
+	t.turn.Context = &t.limited
+}
+
+func (t *callTurn) finishQuery(outcome *durablepb.Outcome) {
+	if len(outcome.Result) > typed.MaxBytes {
+		outcome = typed.Errorf(durablepb.Outcome_FAILED, "the reply has %d bytes; the limit is %d", len(outcome.Result), typed.MaxBytes)
+	}
+	t.x.reply(t.a, t.open, outcome)
 }
 
 // ownKey returns the name under which the call stores its idempotency key, or "".
@@ -284,13 +310,13 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		return
 	}
 	t := x.newCallTurn(a, c)
-	if outcome := x.checkPurge(c, t); outcome != nil {
+	if outcome := x.checkPurge(c, &t.turn); outcome != nil {
 		x.reply(a, c, outcome)
 		return
 	}
 	replay, failure := x.replayOf(a, c)
 	if replay != nil && c.method.Guard == nil {
-		x.reply(a, c, x.conclude(a, c, t, replay, ""))
+		x.reply(a, c, x.conclude(a, c, &t.turn, replay, ""))
 		return
 	}
 	if failure == nil {
@@ -300,42 +326,37 @@ func (x *turnExecutor) startCall(a *activation, c *openCall) {
 		x.reply(a, c, failure)
 		return
 	}
-	ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.log.Receipts().Time()))
-	t.Context = ctx
-	steps := &callSteps{method: c.method, replay: replay}
-	x.runner.start(&runningTurn{a: a, class: callWork, source: turnSource{method: c.method, name: c.ownKey()}, run: steps.run, finish: func(outcome *durablepb.Outcome) {
-		defer cancel()
-		switch {
-		case outcome == replay:
-		case outcome.Status == durablepb.Outcome_OK:
-			t.Touch()
-		case outcome.Status == durablepb.Outcome_FAILED && ctx.Err() != nil:
-			outcome = expiredOutcome
-		case outcome.Status == durablepb.Outcome_FAILED:
-			x.logFailure(a.key, c.method.Name, "call", outcome)
-		}
-		var key string
-		if steps.handled.Load() {
-			key = c.ownKey()
-		}
-		x.reply(a, c, x.conclude(a, c, t, outcome, key))
-	}}, t)
+	t.setTimeout(c.timeLeft(x.run.log.Receipts().Time()))
+	t.source.name, t.replay, t.run, t.finish = c.ownKey(), replay, t.runWrite, t.finishWrite
+	x.runner.start(&t.runningTurn, &t.turn)
 }
 
-// callSteps runs a call's guard, and then either replays its idempotency key or runs its handler.
-type callSteps struct {
-	method *typed.Method
-	replay *durablepb.Outcome // nil if the key is new
-	// handled is set once the handler is called. Only the handler's outcome is stored under the key.
-	handled atomic.Bool
-}
-
-func (s *callSteps) run(t *typed.Turn) *durablepb.Outcome {
-	if outcome := cmp.Or(s.method.Denial(t), s.replay); outcome != nil {
+// runWrite runs a call's guard, and then either replays its idempotency key or runs its handler.
+func (t *callTurn) runWrite(turn *typed.Turn) *durablepb.Outcome {
+	if outcome := cmp.Or(t.source.method.Denial(turn), t.replay); outcome != nil {
 		return outcome
 	}
-	s.handled.Store(true)
-	return s.method.Run(t)
+	t.handled.Store(true)
+	return t.source.method.Run(turn)
+}
+
+func (t *callTurn) finishWrite(outcome *durablepb.Outcome) {
+	defer t.limited.cancel()
+	x, a, c := t.x, t.a, t.open
+	switch {
+	case outcome == t.replay:
+	case outcome.Status == durablepb.Outcome_OK:
+		t.turn.Touch()
+	case outcome.Status == durablepb.Outcome_FAILED && t.expired():
+		outcome = expiredOutcome
+	case outcome.Status == durablepb.Outcome_FAILED:
+		x.logFailure(a.key, c.method.Name, "call", outcome)
+	}
+	var key string
+	if t.handled.Load() {
+		key = c.ownKey()
+	}
+	x.reply(a, c, x.conclude(a, c, &t.turn, outcome, key))
 }
 
 func (x *turnExecutor) logFailure(key shardstate.Key, method, source string, outcome *durablepb.Outcome) {
@@ -385,15 +406,19 @@ func (x *turnExecutor) reply(a *activation, c *openCall, outcome *durablepb.Outc
 		x.keys.Release(key)
 	}
 	x.queue.release(c.call)
-	reply := &durablepb.Reply{Outcome: outcome, Time: x.run.now(), Shards: uint32(x.rt.cfg.Shards)}
+	held := &struct { // one allocation for both
+		reply   durablepb.Reply
+		outputs [1]output
+	}{reply: durablepb.Reply{Outcome: outcome, Time: x.run.now(), Shards: uint32(x.rt.cfg.Shards)}}
 	switch {
 	case outcome == expiredOutcome:
 		x.rt.host.expired.Add(1)
 	case outcome.GetStatus() == durablepb.Outcome_REFUSED:
 		x.rt.host.refused.Add(1)
 	default:
-		x.run.hold(&a.entity, Quorum, c.call, a.pos.Seq(), []output{{to: c.from, answer: reply}})
+		held.outputs[0] = output{to: c.from, answer: &held.reply}
+		x.run.hold(&a.entity, Quorum, c.call, a.pos.Seq(), held.outputs[:])
 		return
 	}
-	x.rt.answer(c.from, reply)
+	x.rt.answer(c.from, &held.reply)
 }

@@ -12,6 +12,7 @@ type callLine struct {
 	waiting fifo[*openCall]
 	control shedding.Control
 	cost    time.Duration // the sum of the waiting calls' costs
+	first   [1]*openCall  // the array of waiting until that has a second call
 }
 
 func (l *callLine) len() int { return len(l.waiting) }
@@ -23,7 +24,13 @@ func (l *callLine) push(c *openCall, now int64, idle bool) bool {
 	}
 	c.queuedAt, c.cost = now, l.control.Cost(c.method.Name, time.Duration(now))
 	l.cost += c.cost
+	if l.waiting == nil {
+		l.waiting = l.first[:0]
+	}
 	l.waiting.push(c)
+	if l.len() > 1 {
+		l.first[0] = nil
+	}
 	return true
 }
 

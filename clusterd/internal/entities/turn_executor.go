@@ -85,6 +85,9 @@ type activation struct {
 	bytes     int          // of the open calls
 	lastSend  *runningTurn // the latest turn that was started for a send
 	sendsNext bool         // sends and calls take turns
+
+	// firstRecord is the target of rec if the entity was in memory, which saves an allocation.
+	firstRecord shardstate.Record
 }
 
 func (a *activation) idle() bool {
@@ -220,7 +223,11 @@ func (x *turnExecutor) accept(m *call) {
 func (x *turnExecutor) activate(key shardstate.Key) *activation {
 	a := x.active[key]
 	if a == nil {
-		a = &activation{entity: entity{key: key, kind: x.rt.typedKind(key.Kind), rec: x.run.state.Get(key).Clone()}, typed: x.rt.host.kind(key.Kind)}
+		a = &activation{entity: entity{key: key, kind: x.rt.typedKind(key.Kind)}, typed: x.rt.host.kind(key.Kind)}
+		if stored := x.run.state.Get(key); stored != nil {
+			a.firstRecord = *stored.Clone()
+			a.rec = &a.firstRecord
+		}
 		x.active[key] = a
 		a.cached = x.cache.Pin(key)
 		if a.cached == nil && mayBeStored(key) {

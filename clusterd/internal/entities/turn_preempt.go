@@ -1,7 +1,6 @@
 package entities
 
 import (
-	"context"
 	"slices"
 	"time"
 
@@ -31,13 +30,14 @@ func (x *turnExecutor) findCancellations(timer *runningTurn) {
 			continue
 		}
 		t := x.newCallTurn(timer.a, c)
-		ctx, cancel := context.WithTimeout(t.Context, c.timeLeft(x.run.now()))
-		t.Context, c.tried = ctx, true
-		x.runner.start(&runningTurn{a: timer.a, class: callWork, source: turnSource{method: c.method}, trial: true, run: c.method.RunCall, finish: func(outcome *durablepb.Outcome) {
-			cancel()
-			if outcome.Status == durablepb.Outcome_OK && (t.Deleted() || !t.HasTimer(timer.source.name)) {
+		t.setTimeout(c.timeLeft(x.run.now()))
+		t.trial, t.run, c.tried = true, c.method.RunCall, true
+		t.finish = func(outcome *durablepb.Outcome) {
+			t.limited.cancel()
+			if outcome.Status == durablepb.Outcome_OK && (t.turn.Deleted() || !t.turn.HasTimer(timer.source.name)) {
 				c.cancels = timer
 			}
-		}}, t)
+		}
+		x.runner.start(&t.runningTurn, &t.turn)
 	}
 }

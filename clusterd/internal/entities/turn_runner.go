@@ -100,6 +100,11 @@ type runningTurn struct {
 	cancel   context.CancelFunc // nil unless the class is storedWork
 	items    *items.Snapshot    // nil if the entity has no maps
 	storage  turnStorage
+
+	// returned sets the following fields.
+	outcome *durablepb.Outcome
+	took    time.Duration
+	late    bool
 }
 
 func (r *runningTurn) readsOnly() bool { return r.trial || r.source.method.Role == typed.Query }
@@ -206,15 +211,20 @@ func (tr *turnRunner) returned(r *runningTurn, outcome *durablepb.Outcome) {
 		return
 	}
 	tr.rt.host.handlers.release(r.class, 1)
-	tr.posted.post(func() {
-		if late {
-			outcome = tr.timedOut(r)
-		} else if outcome.Status == durablepb.Outcome_OK {
-			tr.succeeded(r, took)
-		}
-		tr.end(r, outcome)
-		tr.next(r.a)
-	})
+	r.outcome, r.took, r.late = outcome, took, late
+	tr.posted.push(r)
+}
+
+// do implements postedWork for a turn that has returned.
+func (r *runningTurn) do(x *turnExecutor) {
+	tr, outcome := x.runner, r.outcome
+	if r.late {
+		outcome = tr.timedOut(r)
+	} else if outcome.Status == durablepb.Outcome_OK {
+		tr.succeeded(r, r.took)
+	}
+	tr.end(r, outcome)
+	tr.next(r.a)
 }
 
 // succeeded keeps a longer timeout for a method while its turns use a good part of it.

@@ -71,7 +71,11 @@ func (l *load) applied(n int) {
 		l.total = weight{l.total.bytes - w.bytes, l.total.cost - w.cost}
 		l.budget.used.Add(-int64(w.cost))
 	}
-	l.inflight = l.inflight[n:]
+	if n == len(l.inflight) {
+		l.inflight = l.inflight[:0] // keeps the capacity for the next command
+	} else {
+		l.inflight = l.inflight[n:]
+	}
 }
 
 func (l *load) full() bool {

@@ -25,6 +25,8 @@ type heldOutputs[T any] struct {
 	waiting int
 	// arrivals numbers the outputs across levels.
 	arrivals int
+	// first is the array of each queue until that has a second output.
+	first [levels][1]heldOutput[T]
 }
 
 type heldOutput[T any] struct {
@@ -38,8 +40,14 @@ func (h *heldOutputs[T]) add(level Level, seq, own uint64, value T) {
 	h.arrivals++
 	h.waiting++
 	q := h.queues[level] // a read may wait for an earlier command than the outputs before it
+	if q == nil {
+		q = h.first[level][:0]
+	}
 	at := sort.Search(len(q), func(i int) bool { return q[i].seq > seq })
 	h.queues[level] = slices.Insert(q, at, heldOutput[T]{seq, own, h.arrivals, value})
+	if len(q) == 1 {
+		clear(h.first[level][:])
+	}
 }
 
 func (h *heldOutputs[T]) addUnreleasable(value T) {
@@ -77,6 +85,7 @@ func (h *heldOutputs[T]) takeAll() (unknown, repeat []T) {
 		}
 	}
 	clear(h.queues[:])
+	clear(h.first[:])
 	h.waiting = 0
 	return unknown, repeat
 }

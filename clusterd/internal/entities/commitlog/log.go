@@ -188,7 +188,7 @@ func (l *Log[T]) Reserve(level Level, size int) {
 	}
 	if b.Command == nil {
 		l.seq++
-		*b = batch{Command: &durablepb.Command{Run: l.run, Seq: l.seq}, level: level}
+		*b = newBatch(l.run, l.seq, level)
 	}
 	b.size, b.level = b.size+size, Stronger(b.level, level)
 	b.writes++
