@@ -188,7 +188,9 @@ func (l *Log[T]) Reserve(level Level, size int) {
 	}
 	if b.Command == nil {
 		l.seq++
-		*b = newBatch(l.run, l.seq, level)
+		*b = batch{level: level}
+		b.Command, b.ledger = shardstate.NewCommand()
+		b.Run, b.Seq = l.run, l.seq
 	}
 	b.size, b.level = b.size+size, Stronger(b.level, level)
 	b.writes++
