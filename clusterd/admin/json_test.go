@@ -53,7 +53,7 @@ var jsonKeys = map[string]string{
 
 func TestJSONKeys(t *testing.T) {
 	for _, v := range []any{
-		adminapi.Overview{}, adminapi.StopCheck{}, adminapi.Event{}, adminapi.Effect{}, adminapi.Explanation{}, adminapi.Peer{}, tables.Stats{}, adminapi.Topics{}, relayedRequest{}, relayedResponse{},
+		adminapi.Overview{}, adminapi.StopCheck{}, adminapi.Event{}, adminapi.Effect{}, adminapi.Explanation{}, adminapi.Peer{}, tables.TableStats{}, adminapi.Topics{}, relayedRequest{}, relayedResponse{},
 	} {
 		checkKeys(t, reflect.TypeOf(v))
 	}

@@ -29,13 +29,13 @@ func TestReasonsStayShort(t *testing.T) {
 
 // Of a map for each user the largest are named, and the others are counted.
 func TestTablesRouteSummarizesBeyondLimit(t *testing.T) {
-	var all []tables.Stats
+	var all []tables.TableStats
 	for i := range 5000 {
-		all = append(all, tables.Stats{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
+		all = append(all, tables.TableStats{Type: "map", Name: fmt.Sprint(i), Keys: 2, Bytes: 100})
 	}
 	got := largest(all)
 	last := got[len(got)-1]
-	if want := (tables.Stats{Type: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
+	if want := (tables.TableStats{Type: "others", Name: "4000 smaller ones", Keys: 8000, Bytes: 400_000}); len(got) != 1001 || last != want {
 		t.Errorf("got %d tables, the last of them %v, want 1001 and %v", len(got), last, want)
 	}
 }

@@ -17,15 +17,15 @@ func (h *Handler) tables(r *http.Request) (any, error) {
 	if all == nil {
 		return nil, refuse(http.StatusNotFound, "this program has no replicated data: replicated.Host is not installed")
 	}
-	return append([]tables.Stats{}, largest(all.Stats())...), nil
+	return append([]tables.TableStats{}, largest(all.Stats())...), nil
 }
 
 // largest folds the tables beyond maxListed into one row. The list is sorted by size.
-func largest(list []tables.Stats) []tables.Stats {
+func largest(list []tables.TableStats) []tables.TableStats {
 	if len(list) <= maxListed {
 		return list
 	}
-	rest := tables.Stats{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
+	rest := tables.TableStats{Type: "others", Name: fmt.Sprintf("%d smaller ones", len(list)-maxListed)}
 	for _, t := range list[maxListed:] {
 		rest.Keys, rest.Bytes = rest.Keys+t.Keys, rest.Bytes+t.Bytes
 	}

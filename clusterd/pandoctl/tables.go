@@ -21,7 +21,7 @@ func printTopics(w io.Writer, v adminapi.Topics) {
 	}
 }
 
-func printTables(w io.Writer, v []tables.Stats) {
+func printTables(w io.Writer, v []tables.TableStats) {
 	row(w, "KEYS", "BYTES", "TYPE", "NAME")
 	for _, t := range v {
 		row(w, t.Keys, t.Bytes, t.Type, t.Name)

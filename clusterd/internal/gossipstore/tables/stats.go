@@ -8,8 +8,8 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/gossipstore"
 )
 
-// Stats is the size of one map, set or counter. It is an element of the admin service's response to GET /tables.
-type Stats struct {
+// TableStats is the size of one map, set or counter. It is an element of the admin service's response to GET /tables.
+type TableStats struct {
 	Type  string `json:"type"` // map, merged, set or counter
 	Name  string `json:"name"`
 	Keys  int    `json:"keys"`
@@ -17,7 +17,7 @@ type Stats struct {
 }
 
 // Stats lists the tables of package replicated, largest first. It scans every key. t may be nil.
-func (t *Tables) Stats() (all []Stats) {
+func (t *Tables) Stats() (all []TableStats) {
 	if t == nil {
 		return nil
 	}
@@ -25,10 +25,10 @@ func (t *Tables) Stats() (all []Stats) {
 	t.Read(func(m *gossipstore.Machine) { sizes = m.Sizes() })
 	for table, size := range sizes { // order: sorted below
 		if sort, name, ours := strings.Cut(table, "/"); ours {
-			all = append(all, Stats{sort, name, size.Keys, size.Bytes})
+			all = append(all, TableStats{sort, name, size.Keys, size.Bytes})
 		}
 	}
-	slices.SortFunc(all, func(a, b Stats) int {
+	slices.SortFunc(all, func(a, b TableStats) int {
 		return cmp.Or(cmp.Compare(b.Bytes, a.Bytes), cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name))
 	})
 	return all

@@ -271,11 +271,15 @@ var actorModules = []string{
 	"google.golang.org/protobuf",
 }
 
+// nodeModules are those that a node adds, to read its configuration files and to lock the file of a lease.
+var nodeModules = []string{"github.com/gofrs/flock", "golang.org/x/text"}
+
 func TestActorsLinkNoFurtherModule(t *testing.T) {
 	pkgs := load(t)
-	for _, dir := range []string{"actor", "clusterd", "clusterd/sharding"} {
+	ofNode := slices.Concat(actorModules, nodeModules)
+	for dir, allowed := range map[string][]string{"actor": actorModules, "clusterd": ofNode, "clusterd/sharding": ofNode} {
 		for _, dep := range pkgs[Module+"/"+dir].Deps {
-			if p := pkgs[dep]; !p.Standard && p.dir() == "" && !slices.Contains(actorModules, p.Module.Path) {
+			if p := pkgs[dep]; !p.Standard && p.dir() == "" && !slices.Contains(allowed, p.Module.Path) {
 				t.Errorf("%s links module %s, through %s", dir, p.Module.Path, dep)
 			}
 		}
