@@ -142,7 +142,7 @@ func (g *group) mayVote(msg *raftpb.Message) bool {
 // heartbeats may still arrive, and would keep the others from electing a new one.
 func (g *group) checkQuorum() {
 	t := g.m.cfg.Timing
-	if len(g.queuedEntries) > 0 { // a configuration change has held them back
+	if g.queued > 0 { // a configuration change has held them back
 		g.m.markDirty(g)
 	}
 	if tr := g.transfer; tr.transferee != 0 {

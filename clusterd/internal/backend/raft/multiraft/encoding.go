@@ -1,6 +1,8 @@
 package multiraft
 
 import (
+	"cmp"
+
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/encoding/protowire"
 	"google.golang.org/protobuf/proto"
@@ -14,12 +16,14 @@ import (
 // That spares two copies of a command for each follower, which matters for large writes (see
 // BenchmarkReplicated of durable).
 
-// The numbers of Packet.items, and of the fields of an Item that carries a Raft message.
+// The numbers of Packet.items, of the fields of an Item that carries a Raft message, and of that
+// message's entries.
 const (
-	itemsField = 5
-	shardField = 1
-	groupField = 2
-	raftField  = 3
+	itemsField   = 5
+	shardField   = 1
+	groupField   = 2
+	raftField    = 3
+	entriesField = 7
 )
 
 // queuedItem is an item that waits for the next packet to its peer. It has either msg or item.
@@ -78,9 +82,10 @@ func appendMessage(b []byte, m proto.Message) []byte {
 	return b
 }
 
-// decodePacket is like proto.Unmarshal, but leaves out the items. It returns them encoded, as parts of b.
-func decodePacket(b []byte, pkt *groupspb.Packet) (items [][]byte, err error) {
-	err = decodeExcept(b, pkt, itemsField, func(item []byte) { items = append(items, item) })
+// decodePacket is like proto.Unmarshal, but leaves out the items. It appends them to items encoded, as parts of b.
+func decodePacket(b []byte, pkt *groupspb.Packet, items [][]byte) ([][]byte, error) {
+	pkt.Reset()
+	err := decodeExcept(b, pkt, itemsField, func(item []byte) { items = append(items, item) })
 	return items, err
 }
 
@@ -90,17 +95,20 @@ func decodeItem(b []byte, item *groupspb.Item) error {
 	return decodeExcept(b, item, raftField, func(msg []byte) { item.Raft = msg })
 }
 
-// newMessage returns a message whose type, nodes, terms and indexes are present and zero. These fields are
-// pointers, so each would otherwise be an allocation of its own. The library treats zero like absence.
-func newMessage() *raftpb.Message {
-	m := new(struct {
-		raftpb.Message
-		typ                                    raftpb.MessageType
-		to, from, term, logTerm, index, commit uint64
+// decodeMessage is like proto.Unmarshal with the option Merge. b is a part of a packet of packetSize bytes,
+// which a large entry may keep. The term and index of each entry are present, and share its allocation.
+func decodeMessage(b []byte, msg *raftpb.Message, packetSize int) error {
+	var entryErr error
+	err := decodeExcept(b, msg, entriesField, func(b []byte) {
+		e := new(struct {
+			raftpb.Entry
+			term, index uint64
+		})
+		e.Term, e.Index = &e.term, &e.index
+		entryErr = cmp.Or(entryErr, nocopy.Unmarshal(b, &e.Entry, packetSize))
+		msg.Entries = append(msg.Entries, &e.Entry)
 	})
-	m.Type, m.To, m.From, m.Term = &m.typ, &m.to, &m.from, &m.term
-	m.LogTerm, m.Index, m.Commit = &m.logTerm, &m.index, &m.commit
-	return &m.Message
+	return cmp.Or(err, entryErr)
 }
 
 // decodeExcept decodes b into m, except for one field, whose values it passes to take.

@@ -46,7 +46,7 @@ func samplePacket(t testing.TB, size int) ([]byte, *groupspb.Packet) {
 
 // decodeWithItems decodes a packet as the machine does, with one Item for all items.
 func decodeWithItems(b []byte, pkt *groupspb.Packet) error {
-	items, err := decodePacket(b, pkt)
+	items, err := decodePacket(b, pkt, nil)
 	var item groupspb.Item
 	for _, b := range items {
 		err = cmp.Or(err, decodeItem(b, &item))
@@ -112,6 +112,29 @@ func FuzzDecodePacket(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var got, want groupspb.Packet
 		err, wanted := decodeWithItems(b, &got), proto.Unmarshal(b, &want)
+		if (err == nil) != (wanted == nil) || err == nil && !proto.Equal(&got, &want) {
+			t.Errorf("got %v, %v; want %v, %v", &got, err, &want, wanted)
+		}
+	})
+}
+
+// FuzzDecodeMessage holds it to proto.Unmarshal, except that each entry has a term and an index.
+func FuzzDecodeMessage(f *testing.F) {
+	msg := &raftpb.Message{Type: raftpb.MsgApp.Enum(), Index: new(uint64(7)), Commit: new(uint64(6)), Entries: []*raftpb.Entry{
+		{Term: new(uint64(2)), Index: new(uint64(8)), Data: []byte("x")}, {Type: raftpb.EntryConfChangeV2.Enum()},
+	}}
+	b := marshalled(f, msg)
+	f.Add(b)
+	f.Add(b[:len(b)-3])
+	f.Add([]byte{entriesField<<3 | 2, 1, 8}) // a truncated entry
+	unknownfields.Add(msg.ProtoReflect())
+	f.Add(marshalled(f, msg))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		var got, want raftpb.Message
+		err, wanted := decodeMessage(b, &got, len(b)), proto.Unmarshal(b, &want)
+		for _, e := range want.Entries {
+			e.Term, e.Index = new(e.GetTerm()), new(e.GetIndex())
+		}
 		if (err == nil) != (wanted == nil) || err == nil && !proto.Equal(&got, &want) {
 			t.Errorf("got %v, %v; want %v, %v", &got, err, &want, wanted)
 		}

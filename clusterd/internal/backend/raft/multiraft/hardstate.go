@@ -38,18 +38,19 @@ type hardStateWriter struct {
 // commitWriteInterval is how often a busy group stores its commit index.
 func (t Timing) commitWriteInterval() time.Duration { return t.Lease / 2 }
 
-// fillWrite copies the entries of msg into w, and the hard state if it is due. synced says that the
-// write is made in any case.
-func (g *group) fillWrite(w *Write, msg *raftpb.Message, synced bool) {
-	if n := len(msg.GetEntries()); n > 0 {
-		w.Entries = make([]Entry, n)
-	}
-	for i, e := range msg.GetEntries() {
-		w.Entries[i] = fromRaft(e)
-		if w.Entries[i].Kind == Change {
+// trackConfChanges updates lastConfIndex for entries that were appended.
+func (g *group) trackConfChanges(entries []*raftpb.Entry) {
+	for _, e := range entries {
+		if e.GetType() != raftpb.EntryNormal {
 			g.lastConfIndex = e.GetIndex()
 		}
 	}
+}
+
+// fillWrite copies the entries of msg into w, and the hard state if it is due. synced says that the
+// write is made in any case.
+func (g *group) fillWrite(w *Write, msg *raftpb.Message, synced bool) {
+	w.Entries = g.m.nextBatch.convert(msg.GetEntries(), len(g.m.dirtyBuf))
 	if msg.Term != nil {
 		g.latestHardState = hardState{msg.GetTerm(), msg.GetVote(), msg.GetCommit()}
 	}

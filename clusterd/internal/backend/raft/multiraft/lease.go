@@ -107,11 +107,15 @@ func (m *Machine) handleHeartbeat(from uint64, hb groupHeartbeat) bool {
 
 // stepHeartbeat passes a groupHeartbeat to the library as a MsgHeartbeat.
 func (g *group) stepHeartbeat(from uint64, hb groupHeartbeat) {
-	msg := newMessage()
-	*msg.Type, *msg.From, *msg.To = raftpb.MsgHeartbeat, from, g.m.cfg.Self
+	msg := g.m.scratch.message(raftpb.MsgHeartbeat)
+	msg.From, *msg.To = g.m.senderID(from), g.m.cfg.Self
 	*msg.Term, *msg.Commit = hb.term, min(hb.commit, g.storage.lastIndex())
 	g.step(msg)
-	if g.rn != nil {
+	switch {
+	case g.rn == nil:
+	case g.onlyRoutine:
+		g.commit = max(g.commit, msg.GetCommit())
+	default:
 		g.syncStatus()
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+	"google.golang.org/protobuf/proto"
 )
 
 // These tests pin behaviors of the Raft library that this package relies on, and that the library does not
@@ -104,11 +105,11 @@ func TestLibraryStepsDownAfterTwoLocalQuorumChecks(t *testing.T) {
 	}
 }
 
-// See group.withhold.
+// See group.mayWithhold.
 func TestLibrarySharesAProposalWithReady(t *testing.T) {
 	const command = "command"
 	n := newBareLeader(t)
-	n.step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(uint64(1)), Entries: []*raftpb.Entry{{Data: placeholder}}})
+	n.step(&raftpb.Message{Type: raftpb.MsgProp.Enum(), From: new(uint64(1)), Entries: []*raftpb.Entry{placeholder}})
 	rd := n.Ready()
 	if len(rd.Entries) != 1 {
 		t.Fatalf("got the entries %v, want one", rd.Entries)
@@ -123,6 +124,50 @@ func TestLibrarySharesAProposalWithReady(t *testing.T) {
 			return m.GetTo() == to && len(m.Entries) == 1 && string(m.Entries[0].Data) == command
 		}) {
 			t.Errorf("no message to %x has the command: %v", to, messages)
+		}
+	}
+}
+
+// See group.skipReady.
+func TestLibraryAcceptsAppliedEntriesBeforeTheirReady(t *testing.T) {
+	n := newBareLeader(t)
+	if err := n.Propose([]byte("command")); err != nil {
+		t.Fatal(err)
+	}
+	n.flush()
+	n.receive(raftpb.MsgAppResp, 1, 3)
+	n.step(&raftpb.Message{Type: raftpb.MsgStorageApplyResp.Enum(), From: new(raft.LocalApplyThread), Entries: []*raftpb.Entry{{Index: new(uint64(3))}}})
+	rd := n.Ready()
+	if rd.GetCommit() != 3 || len(rd.CommittedEntries) > 0 || slices.ContainsFunc(rd.Messages, func(m *raftpb.Message) bool { return len(m.Entries) > 0 }) {
+		t.Errorf("got %+v, want the commit index 3 and no entries", rd)
+	}
+}
+
+// See scratch.message.
+func TestLibraryKeepsOnlySenderAndEntriesOfAMessage(t *testing.T) {
+	for _, typ := range []raftpb.MessageType{raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgAppResp, raftpb.MsgProp} {
+		for _, index := range []uint64{1, 9} { // accepted and rejected
+			sent := func(overwrite bool) []*raftpb.Message {
+				n := newBareNode(t)
+				var s scratch
+				msg := s.message(typ)
+				msg.From, *msg.To, *msg.Term, *msg.Index, *msg.LogTerm, *msg.Commit = new(uint64(2)), 1, 1, index, 1, 1
+				switch typ {
+				case raftpb.MsgProp:
+					n, *msg.Term, msg.Entries = newBareLeader(t), 0, []*raftpb.Entry{placeholder}
+				case raftpb.MsgAppResp:
+					n, *msg.From, msg.Reject = newBareLeader(t), 3, new(index > 1)
+				}
+				n.step(msg)
+				if overwrite {
+					clear(msg.Entries)
+					s.message(0)
+				}
+				return n.flush()
+			}
+			if got, want := sent(true), sent(false); !slices.EqualFunc(got, want, func(a, b *raftpb.Message) bool { return proto.Equal(a, b) }) {
+				t.Errorf("%v at index %d: got %v, want %v", typ, index, got, want)
+			}
 		}
 	}
 }
