@@ -2,6 +2,7 @@ package pebblestore
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/store"
 )
@@ -29,7 +30,8 @@ func dataSpan(from, to []byte) span {
 	if to == nil {
 		return span{dataKey(from), dataEnd}
 	}
-	return span{dataKey(from), dataKey(to)}
+	b := append(append(make([]byte, 0, 2+len(from)+len(to)), dataPrefix), from...)
+	return span{slices.Clip(b), append(append(b[len(b):], dataPrefix), to...)}
 }
 
 // spanOf returns the keys that a deletion covers.

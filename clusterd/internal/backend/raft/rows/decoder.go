@@ -60,7 +60,8 @@ func (d *Decoder) add(k key, value []byte) error {
 	}
 	switch p := k.parse(); k.table() {
 	case entityTable:
-		d.entity = newEntityDecoder(p.entity())
+		entity := p.entity()
+		d.entity = newEntityDecoder(entity, entityTable.entity(entity))
 		return d.entity.add(k, value)
 	case keyTable:
 		return eachKey(d.visitKey)(k, value)
@@ -116,8 +117,8 @@ type entityDecoder struct {
 	timers int // according to the directory
 }
 
-func newEntityDecoder(e shardstate.Key) *entityDecoder {
-	return &entityDecoder{prefix: entityTable.entity(e), kind: e.Kind, entity: &durablepb.Entity{Id: e.ID}}
+func newEntityDecoder(e shardstate.Key, prefix key) *entityDecoder {
+	return &entityDecoder{prefix: prefix, kind: e.Kind, entity: &durablepb.Entity{Id: e.ID}}
 }
 
 func (d *entityDecoder) add(k key, value []byte) error {

@@ -17,7 +17,7 @@
 //
 //   - Applying a command reads nothing. The primary describes what each change replaces, with
 //     [shardstate.Record.Prior] and [shardstate.ChangeHistory].
-//   - A read captures the overlay first and then reads the store. Rows leave the overlay only after their
+//   - A read captures or searches the overlay first and then reads the store. Rows leave the overlay only after their
 //     batch is written, so the read sees every command that was applied before it.
 //   - A bulk deletion only adds a span of keys to the garbage list. Those keys are never used again, so
 //     Sweep can delete them at any time after the checkpoint. Spans do not overlap.

@@ -161,14 +161,14 @@ func (e *encoder) events(entity shardstate.Key, prefix key, stored int, added []
 
 func (e *encoder) Entity(ch *durablepb.Change, directory *durablepb.Directory) {
 	entity := shardstate.Key{Kind: ch.Kind, ID: ch.Id}
-	prefix := entityTable.entity(entity)
+	state, prefix := stateKey(entity)
 	if hadState := ch.Prior.GetHasState(); ch.Delete {
-		e.rows.remove(prefix + statePart)
+		e.rows.remove(state)
 		if hadState {
 			e.counts.add(entityTable, -1)
 		}
 	} else if ch.Replace {
-		e.rows.put(prefix+statePart, ch.State)
+		e.rows.put(state, ch.State)
 		if !hadState {
 			e.counts.add(entityTable, 1)
 		}

@@ -3,6 +3,7 @@ package rows
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 
 	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
@@ -57,8 +58,11 @@ func tagOf(k key) byte {
 }
 
 func (g generation) storeKey(tag byte, k key) []byte {
-	b := append(make([]byte, 0, prefixSize+len(k)), tag)
-	return append(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(b, g.shard), g.number), k...)
+	return g.appendKey(make([]byte, 0, prefixSize+len(k)), tag, k)
+}
+
+func (g generation) appendKey(b []byte, tag byte, k key) []byte {
+	return append(binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint32(append(b, tag), g.shard), g.number), k...)
 }
 
 // bounds returns the store's keys for a span within one tag.
@@ -72,12 +76,12 @@ func (g generation) checksum(storeKey, value []byte) uint32 {
 
 // write returns the operation that stores a row, or deletes it if value is nil.
 func (g generation) write(k key, value []byte) store.Op {
-	storeKey := g.storeKey(tagOf(k), k)
 	if value == nil {
-		return store.Delete(storeKey)
+		return store.Delete(g.storeKey(tagOf(k), k))
 	}
-	sealed := binary.BigEndian.AppendUint32(make([]byte, 0, checksumSize+len(value)), g.checksum(storeKey, value))
-	return store.Put(storeKey, append(sealed, value...))
+	b := g.appendKey(make([]byte, 0, prefixSize+len(k)+checksumSize+len(value)), tagOf(k), k)
+	storeKey := slices.Clip(b)
+	return store.Put(storeKey, append(binary.BigEndian.AppendUint32(b[len(b):], g.checksum(storeKey, value)), value...))
 }
 
 // storedRows is a source that reads a generation and verifies its checksums.
@@ -100,7 +104,12 @@ func (r reversible) RangeBack(from, to []byte, f func(key, value []byte) error) 
 	return store.RangeBack(r.Store, from, to, f)
 }
 
-func (r storedRows) get(k key, f rowFunc) error { return r.scan(only(k), f) }
+func (r storedRows) get(k key, f rowFunc) error {
+	from := r.appendKey(make([]byte, 0, prefixSize+len(k)+1), tagOf(k), k)
+	return r.pairs.Range(slices.Clip(from), append(from, 0), func(storeKey, sealed []byte) error {
+		return r.verify(k, storeKey, sealed, f)
+	})
+}
 
 func (r storedRows) scan(s span, f rowFunc) error {
 	if s.empty() {
@@ -118,15 +127,19 @@ func (r storedRows) scan(s span, f rowFunc) error {
 // read reads a span within one tag.
 func (r storedRows) read(s span, f rowFunc) error {
 	verify := func(storeKey, sealed []byte) error {
-		k := key(storeKey[min(prefixSize, len(storeKey)):])
-		if k == "" || len(sealed) < checksumSize || binary.BigEndian.Uint32(sealed) != r.checksum(storeKey, sealed[checksumSize:]) {
-			return damaged(k, storeformat.ErrChecksum)
-		}
-		return f(k, sealed[checksumSize:])
+		return r.verify(key(storeKey[min(prefixSize, len(storeKey)):]), storeKey, sealed, f)
 	}
 	from, to := r.bounds(s)
 	if s.reverse {
 		return r.pairs.RangeBack(from, to, verify)
 	}
 	return r.pairs.Range(from, to, verify)
+}
+
+// verify passes a stored row to f, if its checksum is right.
+func (r storedRows) verify(k key, storeKey, sealed []byte, f rowFunc) error {
+	if k == "" || len(storeKey) != prefixSize+len(k) || len(sealed) < checksumSize || binary.BigEndian.Uint32(sealed) != r.checksum(storeKey, sealed[checksumSize:]) {
+		return damaged(k, storeformat.ErrChecksum)
+	}
+	return f(k, sealed[checksumSize:])
 }

@@ -51,6 +51,12 @@ func (k key) entity(e shardstate.Key) key {
 	return k + escape(e.Kind) + terminator + escape(e.ID) + terminator
 }
 
+// stateKey returns the key of a typed entity's state, and the prefix of all its rows in entityTable.
+func stateKey(e shardstate.Key) (state, prefix key) {
+	state = entityTable + escape(e.Kind) + terminator + escape(e.ID) + terminator + statePart
+	return state, state[:len(state)-len(statePart)]
+}
+
 func (k key) number(n uint64) key {
 	var b [8]byte
 	binary.BigEndian.PutUint64(b[:], n)

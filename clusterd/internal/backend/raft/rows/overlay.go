@@ -154,6 +154,14 @@ func (o *overlay) freeze() *layer {
 	return all
 }
 
+// get returns the newest change of a row. Its value is nil for a deletion.
+func (o *overlay) get(k key) (value []byte, found bool) {
+	if value, found = o.active.rows.Get(k); !found && o.frozen != nil {
+		return o.frozen.rows.Get(k)
+	}
+	return value, found
+}
+
 // over returns the current rows on top of a source. Later changes of the overlay do not affect the result.
 func (o *overlay) over(below source) source {
 	if o.frozen != nil {

@@ -17,7 +17,7 @@ type reader struct{ shard *Shard }
 // LoadEntity returns the state, timers, maps and history bounds of a typed entity, or nil if it has none
 // of them. The entity must not change meanwhile.
 func (r reader) LoadEntity(entity shardstate.Key) (e *durablepb.Entity, err error) {
-	err = r.shard.read(func(rows source, contents shardstate.Contents) (err error) {
+	err = r.shard.lookup(func(rows source, contents shardstate.Contents) (err error) {
 		if e, err = loadEntity(rows, entity, contents.Directories); err == nil && contents.Histories {
 			e.History, err = loadBounds(rows, entity)
 		}
@@ -31,8 +31,9 @@ func (r reader) LoadEntity(entity shardstate.Key) (e *durablepb.Entity, err erro
 
 // loadEntity uses point reads, which cross no tombstones, unless the entity has timers.
 func loadEntity(rows source, entity shardstate.Key, withDirectory bool) (*durablepb.Entity, error) {
-	prefix, d := entityTable.entity(entity), newEntityDecoder(entity)
-	err := rows.get(prefix+statePart, d.add)
+	state, prefix := stateKey(entity)
+	d := newEntityDecoder(entity, prefix)
+	err := rows.get(state, d.add)
 	if err == nil && withDirectory {
 		err = rows.get(prefix+directoryPart, d.add)
 	}
@@ -53,7 +54,7 @@ func (r reader) LoadKey(entity shardstate.Key, name string) (newest *durablepb.R
 		}
 		return nil
 	})
-	err = r.shard.read(func(rows source, contents shardstate.Contents) error {
+	err = r.shard.lookup(func(rows source, contents shardstate.Contents) error {
 		for _, bucket := range contents.Buckets {
 			if err := rows.get(receiptKey(bucket, entity, name), keepNewest); err != nil {
 				return err
@@ -105,7 +106,7 @@ func (r reader) Items(want shardstate.ItemRange) (items []*durablepb.Item, err e
 		return stopIf(want.Full(len(items), size))
 	}
 	if want.Single() {
-		err = r.shard.read(func(rows source, _ shardstate.Contents) error { return rows.get(keys.from, add) })
+		err = r.shard.lookup(func(rows source, _ shardstate.Contents) error { return rows.get(keys.from, add) })
 	} else {
 		err = r.shard.scanItems(prefix, keys, add)
 	}

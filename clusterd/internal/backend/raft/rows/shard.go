@@ -278,6 +278,44 @@ func (s *Shard) read(f func(rows source, contents shardstate.Contents) error) er
 	return ErrClosed
 }
 
+// lookup is like read, for a few point reads. It does not capture the overlay, which would make the next
+// command copy a part of that. So commands may remove rows while f runs, and read decides if one is missing.
+func (s *Shard) lookup(f func(rows source, contents shardstate.Contents) error) error {
+	if s.closed.Load() {
+		return ErrClosed
+	}
+	if err := f(currentRows{s}, s.state.Contents()); !errors.Is(err, errMissing) {
+		return s.readError(err)
+	}
+	return s.read(f)
+}
+
+// currentRows is a source whose every call sees the commands that were applied before it.
+type currentRows struct{ shard *Shard }
+
+func (c currentRows) get(k key, f rowFunc) error {
+	s := c.shard
+	s.mu.Lock()
+	value, found := s.overlay.get(k)
+	base := s.base
+	s.mu.Unlock()
+	switch {
+	case !found:
+		return base.get(k, f)
+	case value != nil:
+		return f(k, value)
+	}
+	return nil
+}
+
+func (c currentRows) scan(keys span, f rowFunc) error {
+	s := c.shard
+	s.mu.Lock()
+	rows := s.overlay.over(s.base)
+	s.mu.Unlock()
+	return rows.scan(keys, f)
+}
+
 // readError returns the result of a read that has ended with err.
 func (s *Shard) readError(err error) error {
 	if s.closed.Load() {
