@@ -33,8 +33,9 @@ func (dr *Driver) sendGroupPacket(p multiraft.Packet) {
 		dr.sendControl(dr.memberOf(p.To), &durablepb.Packet{Body: &durablepb.Packet_Express{Express: &durablepb.Express{From: dr.self, Packet: p.Data}}})
 		return
 	}
-	pid := &pa.PID{Address: to, Id: groupPrefix + planner.FormatID(p.To) + "/" + planner.FormatID(dr.self)}
-	dr.sys.Proto().Root.Send(pid, actor.FrozenBytes(p.Data))
+	path := planner.AppendID(append(make([]byte, 0, 64), groupPrefix...), p.To)
+	path = planner.AppendID(append(path, '/'), dr.self)
+	dr.sys.Proto().Root.Send(&pa.PID{Address: to, Id: string(path)}, actor.FrozenBytes(p.Data))
 }
 
 // receiveGroupPacket queues a Raft packet, if it is addressed to this node's store.
@@ -43,7 +44,7 @@ func (dr *Driver) receiveGroupPacket(path string, msg any) {
 	payload, ok := m.([]byte)
 	to, from, cut := strings.Cut(strings.TrimPrefix(path, groupPrefix), "/")
 	id := planner.ParseID(from)
-	if !ok || !cut || id == 0 || dr.self == 0 || to != planner.FormatID(dr.self) {
+	if !ok || !cut || id == 0 || dr.self == 0 || planner.ParseID(to) != dr.self {
 		return
 	}
 	dr.put(groupPacket{id, payload})

@@ -12,6 +12,7 @@ const maxBytes = 64 << 20
 type Inbox struct {
 	mu      sync.Mutex
 	items   []any
+	spare   []any // an empty list, for the items after the next Take
 	limit   int
 	size    int // the sum of the sizes of the queued items
 	dropped uint64
@@ -59,8 +60,20 @@ func (b *Inbox) Take() []any {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	items := b.items
-	b.items, b.size = nil, 0
+	b.items, b.spare, b.size = b.spare, nil, 0
 	return items
+}
+
+// Recycle lets the inbox reuse a result of Take, unless that has held a burst. It is optional.
+func (b *Inbox) Recycle(items []any) {
+	const maxCapacity = 1024
+	if cap(items) > maxCapacity {
+		return
+	}
+	clear(items)
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.spare = items[:0]
 }
 
 // Close refuses further items and returns the queued ones.

@@ -24,3 +24,18 @@ func TestInbox(t *testing.T) {
 		t.Errorf("after all was taken: got %v, want one item", got)
 	}
 }
+
+func TestRecycledListIsNotSharedWithTakenItems(t *testing.T) {
+	b := New()
+	var previous []any
+	for i := range 5 {
+		b.Put(i, 0)
+		taken := b.Take()
+		b.Put("meanwhile", 0)
+		if len(taken) == 0 || taken[len(taken)-1] != i || len(previous) > 0 && taken[0] != "meanwhile" {
+			t.Fatalf("round %d: got %v", i, taken)
+		}
+		b.Recycle(taken)
+		previous = taken
+	}
+}

@@ -30,7 +30,12 @@ func (s *State) Proposed(cmd *durablepb.Command) {
 // saves the primary from decoding its own commands.
 func (s *State) TakeCommand(a multiraft.Apply) (cmd *durablepb.Command) {
 	if len(s.unapplied) > 0 && s.unapplied[0].GetSeq() == a.ID>>levelBits {
-		cmd, s.unapplied[0], s.unapplied = s.unapplied[0], nil, s.unapplied[1:]
+		cmd, s.unapplied[0] = s.unapplied[0], nil
+		if len(s.unapplied) == 1 {
+			s.unapplied = s.unapplied[:0] // keep the slot for the next command
+		} else {
+			s.unapplied = s.unapplied[1:]
+		}
 	}
 	return cmd
 }

@@ -20,11 +20,32 @@ type encoder struct {
 	firstEvent map[shardstate.Key]uint64
 	// nextEvent exceeds all ordinals so far. A record without events continues there, above its garbage.
 	nextEvent uint64
+	// sessions holds the receipts that are not in rows yet. A busy session replaces its receipt many times
+	// between two checkpoints, and only those and snapshots need its row.
+	sessions map[uint64]*durablepb.Receipt
 	// counts is up to date only for the tables that rowCounts.with does not set.
 	counts rowCounts
 }
 
-func (e *encoder) Session(id uint64, r *durablepb.Receipt) { e.receipt(sessionTable.number(id), r) }
+func (e *encoder) Session(id uint64, r *durablepb.Receipt) {
+	if r == nil {
+		delete(e.sessions, id)
+		e.rows.remove(sessionTable.number(id))
+		return
+	}
+	if e.sessions == nil {
+		e.sessions = map[uint64]*durablepb.Receipt{}
+	}
+	e.sessions[id] = r
+}
+
+// flushSessions completes the rows.
+func (e *encoder) flushSessions() {
+	for id, r := range e.sessions { // order: each has its own row
+		e.rows.putMessage(sessionTable.number(id), r)
+	}
+	e.sessions = nil
+}
 
 func (e *encoder) ResidentKey(entity shardstate.Key, name string, r *durablepb.Receipt) {
 	e.receipt(recordKeyTable.entity(entity)+key(name), r)

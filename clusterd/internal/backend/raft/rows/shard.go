@@ -192,6 +192,7 @@ func (s *Shard) Checkpoint() *Batch {
 	}
 	s.checkpoints.Add(1)
 	s.freed = 0
+	s.encoder.flushSessions()
 	frozen := s.overlay.freeze()
 	ops, hasGarbage := make([]store.Op, 0, frozen.rows.Len()+1), false
 	ops = append(ops, s.stored.write(metaTable, s.meta()))
@@ -244,6 +245,7 @@ func (s *Shard) Snapshot() *Snapshot {
 			snap.release, snap.pinned = func() { s.unpin(snap) }, true
 		}
 	}
+	s.encoder.flushSessions()
 	meta := newLayer()
 	meta.set(metaTable, s.meta())
 	snap.rows = stacked{copyRows(meta.rows), s.overlay.over(base)}

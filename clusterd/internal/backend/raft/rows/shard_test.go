@@ -108,6 +108,21 @@ func TestCheckpointDuringReadIsNotDamage(t *testing.T) {
 	}
 }
 
+func TestCommandDuringLoadIsNotDamage(t *testing.T) {
+	r, s := storedReplica(t, 0)
+	set := func(seq uint64) { // 0 cancels the timer
+		r.commit(func() {
+			r.w.add(someEntity, &durablepb.Change{Timers: []*durablepb.Timer{{Name: "timer", Type: "tick", Due: 1, Run: 1, Seq: seq}}})
+		})
+	}
+	set(1)
+	r.checkpoint()
+	s.beforeRead = func() { s.beforeRead = func() { set(0) } } // the second read finds a directory with the timer
+	if e, err := r.LoadEntity(someEntity); e != nil || err != nil {
+		t.Errorf("got %v and %v, want neither an entity nor an error", e, err)
+	}
+}
+
 func TestConcurrentReadsSeeAppliedCommands(t *testing.T) {
 	r, _ := storedReplica(t, 1)
 	var applied atomic.Uint64
