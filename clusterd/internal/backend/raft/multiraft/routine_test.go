@@ -3,6 +3,8 @@ package multiraft
 import (
 	"testing"
 	"time"
+
+	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
 )
 
 // steadyCluster returns three nodes whose shard 0 has had a write, and is led by node 1.
@@ -44,6 +46,7 @@ func TestFormerLeaderDropsAppendsOfSkippedReady(t *testing.T) {
 
 // TestAllocationsOfAWrite counts those of three machines and of the test cluster.
 func TestAllocationsOfAWrite(t *testing.T) {
+	race.SkipPure(t)
 	allocations := func(off rules) float64 {
 		tr := steadyCluster(t, off)
 		tr.quick = true

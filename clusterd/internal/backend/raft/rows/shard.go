@@ -164,6 +164,13 @@ func (s *Shard) OverlayBytes() int {
 	return s.overlay.size()
 }
 
+// ChangedRows returns about how many rows have changed since the last checkpoint began.
+func (s *Shard) ChangedRows() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.overlay.active.rows.Len() + len(s.encoder.sessions)
+}
+
 // FreedBytes estimates what the commands since the last checkpoint have deleted. That space comes back
 // only after another checkpoint.
 func (s *Shard) FreedBytes() int64 {
