@@ -80,7 +80,7 @@ type Remote struct {
 	credentials
 	exposure *exposure // shared across Reopen, like the actors
 
-	chunks       sync.Pool     // *[]byte of chunkBytes
+	chunks       sync.Pool     // of *chunk
 	scratch      sync.Pool     // *[]byte for payloads
 	spawns       chan struct{} // a token for each spawn that runs
 	flushWake    chan struct{} // signalled when something was sent or acknowledged
@@ -168,7 +168,7 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}
 	r.services[locationsService] = Service{Receive: locator{r}.receive}
 	r.relayed = &relayedWatches{Process: sys.Proto().DeadLetter, r: r, watchers: make(map[string]*pa.PIDSet)}
-	r.chunks.New = func() any { b := make([]byte, 0, chunkBytes); return &b }
+	r.chunks.New = func() any { return new(chunk) }
 	r.scratch.New = func() any { b := make([]byte, 0, 512); return &b }
 	return r
 }

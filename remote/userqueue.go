@@ -101,6 +101,9 @@ type batch struct {
 	terminations []pendingTerminated
 }
 
+// chunk is the array of a batch's buffer. Unlike a slice, a pointer to it enters a pool without an allocation.
+type chunk [chunkBytes]byte
+
 func (b *batch) len() int { return len(b.buf) + len(b.data) }
 
 func newUserQueue(l *lane, first uint64) *userQueue {
@@ -309,7 +312,7 @@ func (q *userQueue) newBatch() *batch {
 	if q.names.Stale() {
 		q.names = new(wire.Names) // queued batches keep the table that they were encoded with
 	}
-	buf := (*q.pool.Get().(*[]byte))[:0]
+	buf := q.pool.Get().(*chunk)[:0]
 	return &batch{buf: wire.BeginBatch(buf), names: q.names}
 }
 

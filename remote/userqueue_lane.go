@@ -142,7 +142,7 @@ func (q *userQueue) markSent(b *batch) {
 func (q *userQueue) trim(b *batch) {
 	if full := b.buf; cap(full) == chunkBytes && 2*len(full) < chunkBytes {
 		b.buf = append(make([]byte, 0, len(full)), full...)
-		q.pool.Put(&full)
+		q.pool.Put((*chunk)(full[:chunkBytes]))
 	}
 }
 
@@ -190,7 +190,7 @@ func (q *userQueue) releaseAcked() {
 			free[c] += n
 		}
 		if b.transfer == nil && cap(b.buf) == chunkBytes {
-			q.pool.Put(&b.buf)
+			q.pool.Put((*chunk)(b.buf[:chunkBytes]))
 		}
 		if b.marker != nil {
 			q.markerAcked(b.marker)
