@@ -69,21 +69,21 @@ func (d *kindDecl) decodeVersion(ctx context.Context, sys *actor.System, version
 // read is like decode, for a function of a turn. It copies or takes the turn's spare value instead if there is one,
 // and leaves one if that is wanted.
 func (d *kindDecl) read(t *typed.Turn, stored []byte, state any, writable bool) (l loaded, failure *durablepb.Outcome) {
-	spare := &t.Spare
-	if spare.Value == nil || !bytes.Equal(spare.Stored, stored) {
+	spare := t.Spare
+	if spare == nil || !bytes.Equal(spare.Stored, stored) {
 		l, failure = d.decode(t.Context, t.System, stored, state, writable)
 		// A conversion may create any value, and unknown fields belong to the value that was decoded.
-		if spare.Wanted && failure == nil && l.version == d.version && l.unknown == nil && d.state.CanCopy() {
-			spare.Value, spare.Stored = d.state.New(), stored
-			d.state.Copy(spare.Value, state)
+		if t.WantsSpare && failure == nil && l.version == d.version && l.unknown == nil && d.state.CanCopy() {
+			t.Spare = &typed.SpareState{Stored: stored, Value: d.state.New()}
+			d.state.Copy(t.Spare.Value, state)
 		}
 		return l, failure
 	}
-	if spare.Wanted {
+	if t.WantsSpare {
 		d.state.Copy(state, spare.Value)
 	} else {
 		reflect.ValueOf(state).Elem().Set(reflect.ValueOf(spare.Value).Elem())
-		*spare = typed.SpareState{}
+		t.Spare = nil
 	}
 	l.version, l.data = shardstate.SplitState(stored)
 	return l, nil

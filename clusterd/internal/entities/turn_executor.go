@@ -72,19 +72,19 @@ type activation struct {
 	postponed bool         // a call of next is scheduled
 	settling  bool         // the entity is in turnExecutor.settling, or lingers
 	lingered  bool         // no writing turn has begun since it last began to linger
+	sendsNext bool         // sends and calls take turns
 	// latestFired is the highest due time among the timers that were passed to fire.
 	latestFired int64
 	items       items.Journal
 	// storeRetries counts the attempts that awaitStore has repeated since a timer last succeeded.
 	storeRetries int
 
-	calls     callLine
-	queries   fifo[*openCall] // that wait for an overdue timer
-	packets   []*packet       // at most one per sending shard
-	internal  fifo[internalTurn]
-	bytes     int          // of the open calls
-	lastSend  *runningTurn // the latest turn that was started for a send
-	sendsNext bool         // sends and calls take turns
+	calls    callLine
+	queries  fifo[*openCall] // that wait for an overdue timer
+	packets  []*packet       // at most one per sending shard
+	internal fifo[internalTurn]
+	bytes    int          // of the open calls
+	lastSend *runningTurn // the latest turn that was started for a send
 
 	// firstRecord is the target of rec if the entity was in memory, which saves an allocation.
 	firstRecord shardstate.Record

@@ -30,9 +30,9 @@ func (m *Method) Denial(t *Turn) *durablepb.Outcome {
 	if m.Guard == nil {
 		return nil
 	}
-	t.Spare.Wanted = true // by the handler
+	t.WantsSpare = true // by the handler
 	denial := m.Guard(t)
-	t.Spare.Wanted = false
+	t.WantsSpare = false
 	return denial
 }
 

@@ -141,7 +141,7 @@ func wantedEntries(t *Turn) (all []indexEntry) {
 		state = t.Record.State
 	}
 	for i, x := range t.Kind.Indexes {
-		t.Spare.Wanted = i < len(t.Kind.Indexes)-1
+		t.WantsSpare = i < len(t.Kind.Indexes)-1
 		all = append(all, x.entryFor(t, state))
 	}
 	return all

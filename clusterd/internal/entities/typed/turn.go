@@ -43,7 +43,10 @@ type Turn struct {
 	Items   items.Store // has the items of Record.Maps; nil in a turn that runs on the shard actor
 	Storage Storage     // nil there too, and in a turn whose effects are discarded
 	Indexer Indexer
-	Spare   SpareState
+
+	// Spare may be nil. WantsSpare is set while a function runs that is followed by another reader of the same state.
+	Spare      *SpareState
+	WantsSpare bool
 
 	Effects
 }
@@ -51,11 +54,8 @@ type Turn struct {
 // SpareState lets a guard and its handler, or the functions of several indexes, get their copies of a state from
 // one decoding.
 type SpareState struct {
-	// Wanted is set while a function runs that is followed by another reader of the same state.
-	Wanted bool
-	// Value is nil, or points to the decoded form of Stored. No user code has seen it.
-	Value  any
 	Stored []byte
+	Value  any // points to the decoded form of Stored; no user code has seen it
 }
 
 // Effects is what a turn has done so far.
