@@ -18,7 +18,7 @@ const (
 	ByMemory
 	// ByRandom picks peers at random in each round.
 	ByRandom
-	// BySeenSet sends along which nodes have seen the update, and prefers the others.
+	// BySeenSet sends along which nodes have seen the update, and picks only among the others.
 	BySeenSet
 )
 
