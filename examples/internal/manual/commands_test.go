@@ -18,7 +18,7 @@ func TestSystemCommandsHaveTheirFlags(t *testing.T) {
 	command := regexp.MustCompile(`^go run (\./\S+)(.*)$`)
 	built, helps := map[string]string{}, map[string]string{}
 	all := pages(t)
-	for _, page := range []string{"clusterd/internal/membership/sim/README.md", "examples/kv/bench/README.md", "examples/measure/README.md"} {
+	for _, page := range []string{"clusterd/internal/membership/sim/README.md", "examples/bench/kvbench/README.md", "examples/bench/measure/README.md"} {
 		all = append(all, filepath.Join(root, page)) // these have the commands of the benchmarks
 	}
 	for _, page := range all {

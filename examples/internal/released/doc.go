@@ -50,7 +50,7 @@
 //
 // Before the release, add its new programs to commands, its new routes to adminRequests or typedRequests, and its
 // new kinds of messages to plainCases. Make typedApp store each new kind of data, with a field in features. After
-// the release, add its commit to releases and empty the list removed. Then run the following, with PostgreSQL
+// the release, add its commit to releases and empty the lists removed and moved. Then run the following, with PostgreSQL
 // installed and pg_dump in PATH:
 //
 //	examples/internal/released/record COMMIT

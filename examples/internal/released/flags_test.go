@@ -17,11 +17,11 @@ var commands = []string{
 	pandoctl, "clusterd/sim/cmd/pandosim", "clusterd/sim/cmd/pandosim gossiptable", "clusterd/sim/cmd/pandosim simday",
 	"examples/chat", "examples/chat join", "examples/chat node", "examples/cluster",
 	"examples/cql", "examples/cql node", "examples/durablechat",
-	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/kv/bench",
-	"examples/measure ask", "examples/measure daemons", "examples/measure failover",
-	"examples/measure handover", "examples/measure heartbeats", "examples/measure idle", "examples/measure join",
-	"examples/measure shards", "examples/measure singleton", "examples/measure spread",
-	"examples/orders", "examples/traps",
+	"examples/kv", "examples/kv backup", "examples/kv node", "examples/kv restore", "examples/bench/kvbench",
+	"examples/bench/measure ask", "examples/bench/measure daemons", "examples/bench/measure failover",
+	"examples/bench/measure handover", "examples/bench/measure heartbeats", "examples/bench/measure idle", "examples/bench/measure join",
+	"examples/bench/measure shards", "examples/bench/measure singleton", "examples/bench/measure spread",
+	"examples/orders", "examples/bench/traps",
 }
 
 // machineDefaults are the flags whose defaults depend on the machine, and so are not recorded.
@@ -71,6 +71,9 @@ func checkFlags(t *testing.T, recorded []byte) {
 		command, name, want := part[0], part[1], part[2]
 		if isRemoved(line) {
 			continue
+		}
+		if *recording == "" {
+			command = moved.Replace(command)
 		}
 		if flags[command] == nil {
 			flags[command] = flagsOf(t, command)

@@ -14,7 +14,6 @@ var removed = []string{
 	"clusterd/pandoctl -engine",
 	"clusterd/pandoctl restore -engine",
 	"clusterd/sim/cmd/pandosim -grove",
-	"examples/measure gossiptable", "examples/measure simday", // now commands of pandosim
 
 	// The release reads this only to finalize a new store, which now starts finalized.
 	"pando.durable.v1.Charter:8",
@@ -27,6 +26,15 @@ var removed = []string{
 	// The messages of package wide read the same bytes.
 	"pando.examples.cql.Row", "pando.examples.cql.Cell",
 }
+
+// moved gives the present names of the latest release's commands. The first match counts.
+var moved = strings.NewReplacer(
+	"examples/measure gossiptable", "clusterd/sim/cmd/pandosim gossiptable",
+	"examples/measure simday", "clusterd/sim/cmd/pandosim simday",
+	"examples/measure", "examples/bench/measure",
+	"examples/traps", "examples/bench/traps",
+	"examples/kv/bench", "examples/bench/kvbench",
+)
 
 // isRemoved reports whether a recorded line mentions an entry of removed.
 func isRemoved(line string) bool {
