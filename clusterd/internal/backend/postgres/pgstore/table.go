@@ -44,24 +44,33 @@ func (t *table) add(values ...any) {
 
 // unnest appends the columns to a statement's arguments, and returns the SQL that yields the rows. The
 // table must not be empty. In a FROM clause, the server would first copy each array into a tuple store.
+//
+// A single row is passed as plain values, which spares a lone caller the encoding and unnesting of arrays.
 func (t table) unnest(args []any) (string, []any) {
 	params := make([]string, len(t))
 	for i, c := range t {
-		sqlType, array := c.array()
-		args = append(args, array)
-		params[i] = "unnest($" + strconv.Itoa(len(args)) + "::" + sqlType + ")"
+		params[i], args = c.param(args)
 	}
 	return "(SELECT " + strings.Join(params, ", ") + ")", args
 }
 
-func (c column) array() (sqlType string, array any) {
+// param appends the column to a statement's arguments, and returns the expression that yields its values.
+func (c column) param(args []any) (string, []any) {
 	switch {
 	case c.ints != nil:
-		return "bigint[]", c.ints
+		return param(args, "bigint", c.ints)
 	case c.texts != nil:
-		return "text[]", c.texts
+		return param(args, "text", c.texts)
 	case c.blobs != nil:
-		return "bytea[]", c.blobs
+		return param(args, "bytea", c.blobs)
 	}
-	return "boolean[]", c.bools
+	return param(args, "boolean", c.bools)
+}
+
+func param[T any](args []any, sqlType string, values []T) (string, []any) {
+	placeholder := "$" + strconv.Itoa(len(args)+1) + "::" + sqlType
+	if len(values) == 1 {
+		return placeholder, append(args, values[0])
+	}
+	return "unnest(" + placeholder + "[])", append(args, values)
 }
