@@ -36,7 +36,7 @@ func (h *Handler) backup(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.Close()
 	if dry {
-		respond(w, adminapi.Effect{true, fmt.Sprintf("%d bytes are copied", c.Size())}, nil)
+		respond(w, adminapi.Effect{DryRun: true, Text: fmt.Sprintf("%d bytes are copied", c.Size())}, nil)
 		return
 	}
 	h.log.Info("admin command", "command", "backup", "from", r.RemoteAddr, "bytes", c.Size())

@@ -31,7 +31,7 @@ func (h *Handler) backupCluster(w http.ResponseWriter, r *http.Request, agent *c
 	}
 	if dry {
 		plan, err := agent.Preview(r.Context())
-		respond(w, adminapi.Effect{true, describeBackup(plan)}, err)
+		respond(w, adminapi.Effect{DryRun: true, Text: describeBackup(plan)}, err)
 		return
 	}
 	h.log.Info("admin command", "command", "backup-cluster", "from", r.RemoteAddr)

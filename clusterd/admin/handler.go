@@ -184,7 +184,7 @@ func (h *Handler) routeCommand(path, about string, f func(r *http.Request) (stri
 		}
 		text, do, err := f(r)
 		if err != nil || dry {
-			return adminapi.Effect{dry, text}, err
+			return adminapi.Effect{DryRun: dry, Text: text}, err
 		}
 		ctx, cancel := context.WithTimeout(r.Context(), commandTimeout)
 		defer cancel()

@@ -81,7 +81,7 @@ func movesOf(n *clusterd.Node) (all []adminapi.Move) {
 	cancel() // get the current progress, without waiting for later events
 	for p := range sharding.Events(now, n) {
 		if p.Left > 0 {
-			all = append(all, adminapi.Move{p.Kind, p.Total, p.Left, p.Bytes, p.ETA.Seconds()})
+			all = append(all, adminapi.Move{Kind: p.Kind, Slots: p.Total, SlotsLeft: p.Left, Bytes: p.Bytes, ETA: p.ETA.Seconds()})
 		}
 	}
 	return all

@@ -166,7 +166,7 @@ func placementOf(n *clusterd.Node, kind string, ranges bool) adminapi.Placement 
 	for _, r := range sharding.Table(n, kind) {
 		p.Slots[r.Address] += int(r.Last-r.First) + 1
 		if ranges {
-			p.Ranges = append(p.Ranges, adminapi.Range{r.First, r.Last, r.Address, r.Epoch})
+			p.Ranges = append(p.Ranges, adminapi.Range{First: r.First, Last: r.Last, Address: r.Address, Epoch: r.Epoch})
 		}
 	}
 	return p

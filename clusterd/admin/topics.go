@@ -19,5 +19,5 @@ func (h *Handler) topics(r *http.Request) (any, error) {
 		return nil, refuse(http.StatusNotFound, "this program has no topics: pubsub.Host is not installed")
 	}
 	list, err := pubsub.Largest(h.node, maxListed)
-	return adminapi.Topics{s.Topics, s.Subscriptions, list}, err
+	return adminapi.Topics{Topics: s.Topics, Subscriptions: s.Subscriptions, Largest: list}, err
 }
