@@ -49,7 +49,7 @@ type environment map[string]string
 func parseEnvironment(pairs []string) environment {
 	env := environment{}
 	for _, pair := range pairs {
-		text, _ := wholefile.Text([]byte(pair)) // an env file leaves its mark and line endings, but no zero bytes
+		text, _ := wholefile.Text([]byte(pair)) // an env file leaves its mark and line endings, but no NUL bytes
 		name, value, _ := strings.Cut(text, "=")
 		if name = strings.TrimSpace(name); strings.HasPrefix(strings.ToUpper(name), envPrefix) {
 			env[name] = strings.TrimSpace(value)

@@ -21,7 +21,7 @@ func Text(content []byte) (string, error) {
 	case err != nil:
 		return "", err
 	case bytes.IndexByte(text, 0) >= 0:
-		return "", errors.New("the text has zero bytes, as UTF-32 has, or UTF-16 without a byte-order mark: save it as UTF-8")
+		return "", errors.New("the text contains NUL bytes, like UTF-32 or UTF-16 without a byte-order mark: save it as UTF-8")
 	case bytes.HasSuffix(text, replacement) && !bytes.HasSuffix(content, replacement):
 		return "", errors.New("the text is UTF-16 that ends within a character: save it as UTF-8")
 	}
