@@ -176,19 +176,6 @@ func (n *simNode) checkLeases() {
 	}
 }
 
-// checkSkippedReadies: after a Ready of the machine, each group agrees with the library, whether or not
-// it has asked for the library's.
-func (n *simNode) checkSkippedReadies() {
-	for _, g := range n.m.groups {
-		if g == nil || g.rn == nil || g.dirty || !g.onlyRoutine {
-			continue
-		}
-		if s := g.rn.BasicStatus(); s.GetTerm() != g.term || s.GetCommit() != g.commit || s.Lead != g.lead || s.Applied != g.applied && !g.installing() {
-			n.w.failf("n%d: shard %d has term %d, commit %d, leader %d and applied %d, but the library has %+v", n.at, g.shard, g.term, g.commit, g.lead, g.applied, s)
-		}
-	}
-}
-
 // checkHolders: what was acknowledged at Quorum is on a majority of the
 // newest configuration that anybody has applied.
 func (w *world) checkHolders(shard uint32) {

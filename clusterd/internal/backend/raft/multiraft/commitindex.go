@@ -26,26 +26,20 @@ func (g *group) maybeDelayCommit(msg *raftpb.Message) bool {
 	if mem == nil {
 		return false
 	}
-	switch {
-	case len(msg.GetEntries()) > 0 || mem.state != tracker.StateReplicate || g.pendingConf.proposed:
-	case mem.needsProbe:
-		mem.needsProbe = false
-	default:
-		g.delayCommit(mem, msg.GetCommit())
-		return true
-	}
+	due := mem.commitDue
 	mem.commitDue = time.Time{}
-	return false
-}
-
-// delayCommit schedules the heartbeat that carries a commit index to a member.
-func (g *group) delayCommit(mem *member, commit uint64) {
-	if mem.peer == nil || commit < g.lastIndex { // a later commit schedules the heartbeat
-		mem.commitDue = time.Time{}
-		return
+	if len(msg.GetEntries()) > 0 || mem.state != tracker.StateReplicate || g.pendingConf.proposed {
+		return false
 	}
-	mem.commitDue = cmp.Or(mem.commitDue, g.m.now.Add(commitDelay))
-	mem.peer.scheduleCommit(mem.commitDue)
+	if mem.needsProbe {
+		mem.needsProbe = false
+		return false
+	}
+	if mem.peer != nil && msg.GetCommit() >= g.lastIndex { // otherwise a later commit schedules the heartbeat
+		mem.commitDue = cmp.Or(due, g.m.now.Add(commitDelay))
+		mem.peer.scheduleCommit(mem.commitDue)
+	}
+	return true
 }
 
 // flushCommits sends the delayed commit indexes in heartbeats, once they are due. Recent ones

@@ -38,19 +38,15 @@ type hardStateWriter struct {
 // commitWriteInterval is how often a busy group stores its commit index.
 func (t Timing) commitWriteInterval() time.Duration { return t.Lease / 2 }
 
-// trackConfChanges updates lastConfIndex for entries that were appended.
-func (g *group) trackConfChanges(entries []*raftpb.Entry) {
-	for _, e := range entries {
-		if e.GetType() != raftpb.EntryNormal {
-			g.lastConfIndex = e.GetIndex()
-		}
-	}
-}
-
 // fillWrite copies the entries of msg into w, and the hard state if it is due. synced says that the
 // write is made in any case.
 func (g *group) fillWrite(w *Write, msg *raftpb.Message, synced bool) {
 	w.Entries = g.m.nextBatch.convert(msg.GetEntries(), len(g.m.dirtyBuf))
+	for _, e := range w.Entries {
+		if e.Kind == Change {
+			g.lastConfIndex = e.Index
+		}
+	}
 	if msg.Term != nil {
 		g.latestHardState = hardState{msg.GetTerm(), msg.GetVote(), msg.GetCommit()}
 	}

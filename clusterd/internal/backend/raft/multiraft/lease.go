@@ -111,11 +111,7 @@ func (g *group) stepHeartbeat(from uint64, hb groupHeartbeat) {
 	msg.From, *msg.To = g.m.senderID(from), g.m.cfg.Self
 	*msg.Term, *msg.Commit = hb.term, min(hb.commit, g.storage.lastIndex())
 	g.step(msg)
-	switch {
-	case g.rn == nil:
-	case g.onlyRoutine:
-		g.commit = max(g.commit, msg.GetCommit())
-	default:
+	if g.rn != nil {
 		g.syncStatus()
 	}
 }

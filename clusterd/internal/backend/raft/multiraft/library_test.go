@@ -128,21 +128,6 @@ func TestLibrarySharesAProposalWithReady(t *testing.T) {
 	}
 }
 
-// See group.skipReady.
-func TestLibraryAcceptsAppliedEntriesBeforeTheirReady(t *testing.T) {
-	n := newBareLeader(t)
-	if err := n.Propose([]byte("command")); err != nil {
-		t.Fatal(err)
-	}
-	n.flush()
-	n.receive(raftpb.MsgAppResp, 1, 3)
-	n.step(&raftpb.Message{Type: raftpb.MsgStorageApplyResp.Enum(), From: new(raft.LocalApplyThread), Entries: []*raftpb.Entry{{Index: new(uint64(3))}}})
-	rd := n.Ready()
-	if rd.GetCommit() != 3 || len(rd.CommittedEntries) > 0 || slices.ContainsFunc(rd.Messages, func(m *raftpb.Message) bool { return len(m.Entries) > 0 }) {
-		t.Errorf("got %+v, want the commit index 3 and no entries", rd)
-	}
-}
-
 // See scratch.message.
 func TestLibraryKeepsOnlySenderAndEntriesOfAMessage(t *testing.T) {
 	for _, typ := range []raftpb.MessageType{raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgAppResp, raftpb.MsgProp} {

@@ -24,7 +24,7 @@ type scratch struct {
 // message returns a message that is valid until the next call. Its nodes, terms and indexes are present and
 // zero, which the library treats like absence.
 //
-// The library keeps no part of a MsgProp, MsgAppResp or MsgStorageApplyResp. Of a MsgApp and a MsgHeartbeat it
+// The library keeps no part of a MsgProp or MsgAppResp. Of a MsgApp and a MsgHeartbeat it
 // keeps Entries and the pointer From, so the caller must replace that: see senderID.
 func (s *scratch) message(typ raftpb.MessageType) *raftpb.Message {
 	f := &s.fields
