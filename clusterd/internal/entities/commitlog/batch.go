@@ -21,7 +21,21 @@ type batch struct {
 	framed *durablepb.Change
 	frame  []byte
 
-	ledger *durablepb.LedgerChange // for the command's first receipt
+	space *commandSpace
+}
+
+// commandSpace has all parts of a command with a single write, so that they take one allocation.
+type commandSpace struct {
+	command  durablepb.Command
+	ledger   durablepb.LedgerChange
+	changes  [1]*durablepb.Change
+	receipts [1]*durablepb.Receipt
+}
+
+func newBatch(run, seq uint64, level Level) batch {
+	s := new(commandSpace)
+	s.command.Run, s.command.Seq, s.command.Changes, s.ledger.Receipts = run, seq, s.changes[:0], s.receipts[:0]
+	return batch{Command: &s.command, level: level, space: s}
 }
 
 // lastChange returns an entity's newest change if that is in the batch, and otherwise nil.
@@ -50,7 +64,7 @@ func (b *batch) addChange(p *Position, ch *durablepb.Change) (superseded bool) {
 // addReceipt keeps receipts apart from changes, so that a busy entity's states still supersede each other.
 func (b *batch) addReceipt(r *durablepb.Receipt, now int64) {
 	if b.Ledger == nil {
-		b.Ledger = b.ledger
+		b.Ledger = &b.space.ledger
 	}
 	b.Ledger.Time, b.Ledger.Receipts = now, append(b.Ledger.Receipts, r)
 }

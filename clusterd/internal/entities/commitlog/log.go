@@ -188,9 +188,7 @@ func (l *Log[T]) Reserve(level Level, size int) {
 	}
 	if b.Command == nil {
 		l.seq++
-		*b = batch{level: level}
-		b.Command, b.ledger = shardstate.NewCommand()
-		b.Run, b.Seq = l.run, l.seq
+		*b = newBatch(l.run, l.seq, level)
 	}
 	b.size, b.level = b.size+size, Stronger(b.level, level)
 	b.writes++

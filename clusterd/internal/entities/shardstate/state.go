@@ -1,11 +1,13 @@
 package shardstate
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/primitives/pqueue"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -64,11 +66,11 @@ func New(first uint16, span int) *State {
 
 // Apply carries out a command of the log, which it may keep. It reports whether it counted.
 func (st *State) Apply(data []byte) (run, seq uint64, ok bool, err error) {
-	cmd, err := DecodeCommand(data)
-	if err != nil {
-		return 0, 0, false, err
+	var cmd durablepb.Command
+	if err := nocopy.Unmarshal(data, &cmd, len(data)); err != nil {
+		return 0, 0, false, fmt.Errorf("command: %w", err)
 	}
-	return cmd.GetRun(), cmd.GetSeq(), st.Commit(cmd), nil
+	return cmd.GetRun(), cmd.GetSeq(), st.Commit(&cmd), nil
 }
 
 // Commit carries out a command, which it keeps parts of.

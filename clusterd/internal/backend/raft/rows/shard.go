@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
+	"github.com/pando-go/pando/clusterd/internal/entities/nocopy"
 	"github.com/pando-go/pando/clusterd/internal/entities/shardstate"
 	"github.com/pando-go/pando/clusterd/internal/storage/storeformat"
 	"github.com/pando-go/pando/clusterd/store"
@@ -116,11 +117,11 @@ func (s *Shard) Bytes() int64 { return s.state.StoredBytes() }
 
 // Apply decodes a command, which it may keep, and commits it.
 func (s *Shard) Apply(data []byte) (run, seq uint64, ok bool, err error) {
-	cmd, err := shardstate.DecodeCommand(data)
-	if err != nil {
-		return 0, 0, false, err
+	var cmd durablepb.Command
+	if err := nocopy.Unmarshal(data, &cmd, len(data)); err != nil {
+		return 0, 0, false, fmt.Errorf("command: %w", err)
 	}
-	ok, err = s.Commit(cmd)
+	ok, err = s.Commit(&cmd)
 	return cmd.Run, cmd.Seq, ok, err
 }
 
