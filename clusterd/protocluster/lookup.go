@@ -43,19 +43,14 @@ func (l lookup) Get(id *cluster.ClusterIdentity) *pa.PID {
 	if s == nil {
 		return nil
 	}
-	began := time.Now()
-	reply, err := askOwner(s, id)
+	pid, err := askOwner(s, id)
 	if err != nil {
 		s.log.Warn("cannot activate grain", "kind", id.Kind, "id", ownerID(id.Identity), "error", err,
 			"remedy", "check that the cluster has a quorum, and that a member hosts the kind")
 		return nil
 	}
-	// The broadcast of the grain's termination is enough if it reaches this node, and cannot have overtaken the
-	// reply by so much that the second eviction is too early.
-	if audience := reply.GetTopologyHash(); audience == 0 || audience != s.topology.audience() || time.Since(began) > secondEvictionDelay/2 {
-		s.evictor.watch(reply.GetPid())
-	}
-	return reply.GetPid()
+	s.evictor.watch(pid)
+	return pid
 }
 
 // RemovePid evicts a PID from the cache.
@@ -70,7 +65,7 @@ func (lookup) Shutdown() {}
 
 // askOwner retries for the cluster's request timeout, because protoactor-go's own retries are too
 // quick to outlast a failover.
-func askOwner(s *service, id *cluster.ClusterIdentity) (*cluster.ActivationResponse, error) {
+func askOwner(s *service, id *cluster.ClusterIdentity) (*pa.PID, error) {
 	if !utf8.ValidString(id.Identity) || !utf8.ValidString(id.Kind) {
 		return nil, errors.New("the identity and kind must be valid UTF-8")
 	}
@@ -83,7 +78,7 @@ func askOwner(s *service, id *cluster.ClusterIdentity) (*cluster.ActivationRespo
 		reply, err := actor.Ask[*cluster.ActivationResponse](context.Background(), request.Within(timeout))
 		_, unanswered := errors.AsType[*actor.AskError](err)
 		if !unanswered || errors.Is(err, actor.ErrNotPortable) || time.Until(deadline) <= retryDelay {
-			return reply, err
+			return reply.GetPid(), err
 		}
 		select {
 		case <-time.After(retryDelay):

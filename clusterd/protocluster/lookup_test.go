@@ -9,7 +9,6 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 	"github.com/asynkron/protoactor-go/cluster"
-	"github.com/asynkron/protoactor-go/remote"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/pando-go/pando/clusterd/internal/testsupport/race"
@@ -158,36 +157,5 @@ func TestRejoinedClientForgetsGrainsThatStoppedMeanwhile(t *testing.T) {
 			_, cached := w.cluster(3).PidCache.Get("a", "probe")
 			return !cached
 		})
-	})
-}
-
-// A watch would cost a member one message for each lookup.
-func TestOnlyClientsWatchGrains(t *testing.T) {
-	kinds := []*cluster.Kind{probeKind("probe", ignore)}
-	runWorld(t, 3, func(i int) role { return role{kinds: kinds, client: i == 3} }, func(w *world) {
-		id := w.identityOn(1, "probe")
-		for caller, wantWatch := range map[int]bool{2: false, 3: true} {
-			w.contacted.Clear()
-			if w.cluster(caller).Get(id, "probe") == nil {
-				w.T.Fatalf("node %d cannot activate the grain", caller)
-			}
-			if _, watched := w.contacted.Load(grpcAddress(1)); watched != wantWatch {
-				w.T.Errorf("node %d has contacted the grain: %v, want %v", caller, watched, wantWatch)
-			}
-		}
-	})
-}
-
-func TestFailedConnectionEvictsItsGrains(t *testing.T) {
-	runWorld(t, 3, hosting(probeKind("probe", ignore)), func(w *world) {
-		lost, kept := w.identityOn(2, "probe"), w.identityOn(3, "probe")
-		w.call(1, "probe", lost, "call")
-		w.call(1, "probe", kept, "call")
-		w.cluster(1).ActorSystem.EventStream.Publish(&remote.EndpointTerminatedEvent{Address: grpcAddress(2)})
-		for id, want := range map[string]bool{lost: false, kept: true} {
-			if _, cached := w.cluster(1).PidCache.Get(id, "probe"); cached != want {
-				w.T.Errorf("grain %s is cached: %v, want %v", id, cached, want)
-			}
-		}
 	})
 }

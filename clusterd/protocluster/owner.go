@@ -31,11 +31,10 @@ func hostOwners(s *service, kind string, props *pa.Props) clusterd.Service {
 // Receive answers lookups, and stops the owner of a grain that has stopped.
 func (o *owner) Receive(c *actor.Context[proto.Message], m proto.Message) error {
 	if request, ok := m.(*cluster.ActivationRequest); ok {
-		audience := o.service.topology.audience() // while the grain's termination is still to be broadcast
 		if err := o.ensureGrain(c.Self(), request.GetClusterIdentity()); err != nil {
 			return err
 		}
-		c.Reply(&cluster.ActivationResponse{Pid: o.grain.pid, TopologyHash: audience})
+		c.Reply(&cluster.ActivationResponse{Pid: o.grain.pid})
 	} else if o.grain == nil || o.grain.isDone() {
 		c.Stop()
 	}

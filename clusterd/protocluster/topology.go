@@ -26,7 +26,6 @@ type topology struct {
 // roster is an immutable list of the members that host grains.
 type roster struct {
 	members   cluster.Members
-	hash      uint64          // identifies members; 0 unless this node is one of them
 	kinds     map[string]bool // the entity kinds of their owners; nil until this node has joined
 	addresses map[string]bool // the gRPC addresses of all nodes, including clients and joining nodes
 }
@@ -45,7 +44,7 @@ func (t *topology) follow(n *clusterd.Node) {
 		if !slices.ContainsFunc(members, func(m clusterd.Member) bool { return m.Node == self && isListed(m) }) {
 			continue // a joining node may not know all members yet
 		}
-		next := newRoster(members, t.cluster.ActorSystem.ID)
+		next := newRoster(members)
 		last := t.current.Swap(next)
 		if !slices.EqualFunc(last.members, next.members, func(a, b *cluster.Member) bool { return a.Id == b.Id }) {
 			t.cluster.MemberList.UpdateClusterTopology(slices.Clone(next.members)) // it sorts its argument
@@ -86,11 +85,7 @@ func (t *topology) broadcast(event proto.Message) {
 	}
 }
 
-// audience identifies the members that broadcast reaches, or is 0 if this node is not among them. A node that gets
-// its own audience from another therefore receives that node's broadcasts, until it is removed.
-func (t *topology) audience() uint64 { return t.current.Load().hash }
-
-func newRoster(members []clusterd.Member, systemID string) *roster {
+func newRoster(members []clusterd.Member) *roster {
 	r := &roster{kinds: map[string]bool{}, addresses: map[string]bool{}}
 	for _, m := range members {
 		entry := parseAnnouncement(m.Info, serviceName)
@@ -107,9 +102,6 @@ func newRoster(members []clusterd.Member, systemID string) *roster {
 			}
 		}
 		r.members = append(r.members, entry)
-	}
-	if slices.ContainsFunc(r.members, func(m *cluster.Member) bool { return m.Id == systemID }) {
-		r.hash = cluster.TopologyHash(slices.Clone(r.members)) // it sorts its argument
 	}
 	return r
 }
