@@ -28,7 +28,6 @@ jobs:
             "run all tests",
             "run all upgrades",
             "run all race",
-            "run all nextgo",
             "run all protoactor modules",
             "sweep -t 3600 -d /tmp/sweep",
             "search 3600"
@@ -37,10 +36,10 @@ jobs:
             "run tests",
             "run upgrades",
             "run race",
-            "run nextgo protoactor modules"
+            "run protoactor modules"
           ]') }}
     container:
-      image: golang:1.26-bookworm # .ci/run installs Debian packages
+      image: golang:1.27-bookworm # .ci/run installs Debian packages
       options: --init --shm-size=1g --privileged # some tests create network namespaces
     steps:
       - uses: actions/checkout@v5

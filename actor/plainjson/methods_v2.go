@@ -1,4 +1,4 @@
-//go:build go1.27 && goexperiment.jsonv2
+//go:build goexperiment.jsonv2
 
 package plainjson
 
@@ -8,7 +8,7 @@ import (
 	"reflect"
 )
 
-// preferred maps an interface of Go 1.26 to the one that encoding/json calls instead, if a type has it.
+// preferred maps a traditional interface to the one that encoding/json calls instead, if a type has it.
 var preferred = map[reflect.Type]reflect.Type{
 	jsonMarshaler:   reflect.TypeFor[json.MarshalerTo](),
 	jsonUnmarshaler: reflect.TypeFor[json.UnmarshalerFrom](),

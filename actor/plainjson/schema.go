@@ -167,8 +167,7 @@ func (b *schemaBuilder) markOpaque() {
 			}
 			if s.elem != nil && s.elem.holdsOpaque {
 				// json.Unmarshal replaces the values of a map instead of merging into them.
-				kind := s.typ.Kind()
-				s.opaque = kind == reflect.Map || kind != reflect.Pointer && !mergesElements()
+				s.opaque = s.typ.Kind() == reflect.Map
 				s.holdsOpaque = true
 			}
 			for _, f := range s.fields {
@@ -187,11 +186,3 @@ func (s *schema) isAllOpaque() bool {
 	}
 	return s.opaque || s.elem != nil && s.elem.opaque
 }
-
-// mergesElements reports whether json.Unmarshal keeps the fields of existing elements that a document omits.
-// Go 1.26 and 1.27 do, but only the latter documents it.
-var mergesElements = sync.OnceValue(func() bool {
-	type element struct{ A int }
-	v := [1][]element{{{A: 1}}}
-	return json.Unmarshal([]byte(`[[{}]]`), &v) == nil && slices.Equal(v[0], []element{{A: 1}})
-})

@@ -1,7 +1,7 @@
 # The image for the manifests in this directory. Build it from the root of the repository:
 #
 #   docker build -f examples/kubernetes/Dockerfile -t registry.example/kv:1 .
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /out/ ./examples/kv ./examples/orders ./examples/polls ./clusterd/pandoctl

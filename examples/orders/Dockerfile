@@ -1,5 +1,5 @@
 # The build context is the root of the module, and PACKAGE is the program's directory in it.
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY . .
 ARG PACKAGE=.

@@ -1,10 +1,10 @@
 module github.com/pando-go/pando/examples/bench/cqlbench
 
-go 1.26.0
+go 1.27.0
 
 replace github.com/pando-go/pando => ../../..
 
-require github.com/apache/cassandra-gocql-driver/v2 v2.1.2
+require github.com/apache/cassandra-gocql-driver/v2 v2.2.0
 
 require (
 	github.com/golang/snappy v0.0.5-0.20231225225746-43d5d4cd4e0e // indirect

@@ -134,7 +134,7 @@ func TestOmittedFieldIsOptional(t *testing.T) {
 	}
 }
 
-// TestStoredValuesDoNotDependOnToolchain has the bytes and fingerprints of Go 1.26. CI also runs it with Go 1.27.
+// TestStoredValuesDoNotDependOnToolchain has the bytes and fingerprints of Go 1.26, with which releases have stored data.
 func TestStoredValuesDoNotDependOnToolchain(t *testing.T) {
 	for _, tt := range []struct {
 		value               any

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// With a plain time.Timer this crashes the race detector.
+// Timers that are already due fire on the threads of their waiters, which the race detector must tolerate.
 func TestTimersThatAreDue(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begun := time.Now()
