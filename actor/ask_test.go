@@ -214,8 +214,7 @@ func TestReplier(t *testing.T) {
 func ask2(t *testing.T, ref actor.Ref[string], m string) string {
 	t.Helper()
 	got, err := actor.Ask[string](t.Context(), ref.With(m))
-	var f *actor.Failure
-	if errors.As(err, &f) {
+	if f, ok := errors.AsType[*actor.Failure](err); ok {
 		return f.Text
 	}
 	if err != nil {

@@ -29,7 +29,7 @@ func (s Stores) Has(service string) bool { return strings.Contains(" "+string(s)
 // With returns s plus the pairs of o for the services that s lacks.
 func (s Stores) With(o Stores) Stores {
 	pairs := strings.Fields(string(s))
-	for _, p := range strings.Fields(string(o)) {
+	for p := range strings.FieldsSeq(string(o)) {
 		name, _, _ := strings.Cut(p, "=")
 		if !slices.ContainsFunc(pairs, func(q string) bool { return strings.HasPrefix(q, name+"=") }) {
 			pairs = append(pairs, p)
@@ -46,9 +46,9 @@ func (s Stores) Differ(there Stores) string {
 		return ""
 	}
 	var diffs []string
-	for _, p := range strings.Fields(string(s)) {
+	for p := range strings.FieldsSeq(string(s)) {
 		name, id, _ := strings.Cut(p, "=")
-		for _, q := range strings.Fields(string(there)) {
+		for q := range strings.FieldsSeq(string(there)) {
 			if other, ok := strings.CutPrefix(q, name+"="); ok && other != id {
 				diffs = append(diffs, fmt.Sprintf("the data of %s is %s here and %s there", name, id, other))
 			}

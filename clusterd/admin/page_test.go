@@ -25,7 +25,7 @@ func TestPage(t *testing.T) {
 			t.Errorf("a terminal: got %s", w.Body)
 		}
 		page := get("/", "text/html,*/*").Body.String()
-		for _, part := range strings.Split(page, `"`) {
+		for part := range strings.SplitSeq(page, `"`) {
 			if !strings.HasPrefix(part, "page/") {
 				continue
 			}

@@ -69,7 +69,7 @@ func TestChange(t *testing.T) {
 			t.Fatal(err)
 		}
 		times := map[string]int{}
-		for _, id := range strings.Fields(final) {
+		for id := range strings.FieldsSeq(final) {
 			times[id]++
 		}
 		for id, ok := range acked {

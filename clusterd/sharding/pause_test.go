@@ -322,7 +322,7 @@ func TestUnstashWaitsForTheLease(t *testing.T) {
 		n = w.start("a:1", hosting(kind)...)
 		w.decide(0)
 		w.settle()
-		for _, m := range strings.Fields("1 2 3 4 5 open 6 7") {
+		for m := range strings.FieldsSeq("1 2 3 4 5 open 6 7") {
 			ref(n, kind, "x").Tell(wrapperspb.String(m))
 		}
 		for range 3 {

@@ -154,8 +154,7 @@ func (c *client) dispatch(ctx context.Context, f native.Frame) error {
 
 // errorResponse converts an error to a response.
 func (c *client) errorResponse(err error) *native.Error {
-	var fault *native.Error
-	if errors.As(err, &fault) {
+	if fault, ok := errors.AsType[*native.Error](err); ok {
 		return fault
 	}
 	c.srv.log.Error("client request failed", "from", c.conn.RemoteAddr(), "error", err)

@@ -266,7 +266,7 @@ func TestTokenRanges(t *testing.T) {
 			if to < from {
 				to = 1<<63 - 1
 			}
-			for _, row := range strings.Fields(v.execute(part, from, to)) {
+			for row := range strings.FieldsSeq(v.execute(part, from, to)) {
 				if seen[row] {
 					t.Errorf("row %s came twice", row)
 				}

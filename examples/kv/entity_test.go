@@ -41,7 +41,7 @@ func (w *wire) say(c *client, commands ...string) string {
 	var list [][][]byte
 	for _, text := range commands {
 		var args [][]byte
-		for _, word := range strings.Fields(text) {
+		for word := range strings.FieldsSeq(text) {
 			args = append(args, []byte(word))
 		}
 		list = append(list, args)

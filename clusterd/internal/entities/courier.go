@@ -159,8 +159,7 @@ func (c *courier) forgetDelay(to shardstate.Key) {
 
 // isPermanent reports whether an error means that the receiver will never handle a message.
 func (c *courier) isPermanent(to shardstate.Key, err error) bool {
-	var failed *actor.Failure
-	if errors.As(Outcome(err), &failed) { // its behavior's own
+	if failed, ok := errors.AsType[*actor.Failure](Outcome(err)); ok { // its behavior's own
 		return failed.Code != actor.CodeCanceled
 	}
 	reasons := []error{actor.ErrMessageType, actor.ErrNotPortable, actor.ErrNotExposed}

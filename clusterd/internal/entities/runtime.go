@@ -232,8 +232,7 @@ func (rt *Runtime) refuse(to *pa.PID, err error) {
 	if to == nil {
 		return
 	}
-	var f *actor.Failure
-	if !errors.As(err, &f) {
+	if _, ok := errors.AsType[*actor.Failure](err); !ok {
 		err = failure(err)
 	}
 	rt.sys.ServiceHandle().Fail(to, err)

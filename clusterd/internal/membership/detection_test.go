@@ -29,8 +29,8 @@ func TestPartitionMarksWholeOtherSideUnreachable(t *testing.T) {
 			p.cluster(names...)
 			p.cut(c.left, c.right)
 			sees := func(side, other string) bool {
-				for _, n := range strings.Split(side, "") {
-					for _, o := range strings.Split(other, "") {
+				for n := range strings.SplitSeq(side, "") {
+					for o := range strings.SplitSeq(other, "") {
 						b := p.get(n)
 						if b.views.Decided.Find(p.get(o).self) != nil && b.reachability.reachable(p.get(o).self) {
 							return false

@@ -5,6 +5,7 @@ import (
 	"encoding/pem"
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -134,9 +135,7 @@ func (s *apiServer) store(w http.ResponseWriter, code int, name string, o map[st
 // merge is RFC 7386.
 func merge(was, change map[string]any) map[string]any {
 	next := map[string]any{}
-	for k, v := range was { // order: keys of an object
-		next[k] = v
-	}
+	maps.Copy(next, was)
 	for k, v := range change { // order: keys of an object
 		inner, isObject := v.(map[string]any)
 		before, _ := next[k].(map[string]any)

@@ -223,8 +223,8 @@ func laterType(t *testing.T) protoreflect.MessageType {
 	t.Helper()
 	name := fmt.Sprint("Later", laterTypes.Add(1))
 	file, err := protodesc.NewFile(&descriptorpb.FileDescriptorProto{
-		Name: proto.String(name + ".proto"), Package: proto.String("durable.test"),
-		MessageType: []*descriptorpb.DescriptorProto{{Name: proto.String(name)}},
+		Name: new(name + ".proto"), Package: new("durable.test"),
+		MessageType: []*descriptorpb.DescriptorProto{{Name: new(name)}},
 	}, nil)
 	if err != nil {
 		t.Fatal(err)

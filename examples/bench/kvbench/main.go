@@ -97,7 +97,7 @@ func run(ctx context.Context, cfg config, out io.Writer) error {
 		return fmt.Errorf("build: %w\n%s", err, text)
 	}
 	all := []target{{"Redis Cluster", startRedis}}
-	for _, level := range strings.Split(cfg.levels, ",") {
+	for level := range strings.SplitSeq(cfg.levels, ",") {
 		all = append(all, target{"kv " + level, startKV(program, level, cfg.shards)})
 	}
 	results := map[string]map[row]result{}
@@ -178,7 +178,7 @@ func redisBenchmark(ctx context.Context, cfg config, address string, r row, n in
 // "test","rps","avg","min","p50","p95","p99","max".
 func parse(text string) map[string]result {
 	found := map[string]result{}
-	for _, line := range strings.Split(strings.ReplaceAll(text, "\r", "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\r", "\n"), "\n") {
 		fields, err := csv.NewReader(strings.NewReader(line)).Read()
 		if err != nil || len(fields) < 8 {
 			continue

@@ -35,7 +35,7 @@ func TestHelp(t *testing.T) {
 		if code := run(t.Context(), []string{c.name, "-h"}, &out, &help); code != 0 || !strings.Contains(help.String(), "  measure "+c.name) {
 			t.Errorf("%s -h: got exit code %d and %s", c.name, code, help.String())
 		}
-		for _, word := range strings.Fields(c.example) {
+		for word := range strings.FieldsSeq(c.example) {
 			if strings.HasPrefix(word, "-") && !strings.Contains(help.String(), "\n  "+word+" ") {
 				t.Errorf("%s has no flag %s", c.name, word)
 			}

@@ -26,7 +26,7 @@ func TestFreeAddresses(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range strings.Split(string(out), "\n") {
+	for line := range strings.SplitSeq(string(out), "\n") {
 		if strings.HasPrefix(line, "127.") {
 			all = append(all, line)
 		}

@@ -383,8 +383,7 @@ func (c *Core) admit(now time.Time, a seedjoin.Admit) {
 		return
 	}
 	d := seedjoin.Denied{Node: a.Node, Text: err.Error()}
-	var old *membership.OldUIDError
-	if errors.As(err, &old) {
+	if old, ok := errors.AsType[*membership.OldUIDError](err); ok {
 		d.Exceed = old.Exceed
 	}
 	var limit *membership.LimitError

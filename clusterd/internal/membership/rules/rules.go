@@ -178,7 +178,7 @@ var ErrUnknown = errors.New("rules: no such rule")
 // Parse returns the set of rules with these names, separated by blanks.
 func Parse(names string) (Set, error) {
 	var s Set
-	for _, name := range strings.Fields(names) {
+	for name := range strings.FieldsSeq(names) {
 		r := byName(name)
 		if r == 0 {
 			return Set{}, fmt.Errorf("%w: %s", ErrUnknown, name)

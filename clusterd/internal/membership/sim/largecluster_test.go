@@ -86,8 +86,8 @@ func tenThousand(t *testing.T, cfg Config) *Sim {
 	race.SkipPure(t)
 	cfg.Timing = engine.Lan()
 	fields := reflect.ValueOf(&cfg.Timing).Elem()
-	for i := range fields.NumField() {
-		if d, ok := fields.Field(i).Addr().Interface().(*time.Duration); ok {
+	for _, field := range fields.Fields() {
+		if d, ok := field.Addr().Interface().(*time.Duration); ok {
 			*d /= part
 		}
 	}

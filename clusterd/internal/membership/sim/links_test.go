@@ -32,7 +32,7 @@ func TestBrokenLinksTable(t *testing.T) {
 func playLinks(t *testing.T, links, strategy, want string) {
 	t.Helper()
 	s, view := newPartition(t, strategy, 5)
-	for _, link := range strings.Fields(links) {
+	for link := range strings.FieldsSeq(links) {
 		var a, b int
 		if _, err := fmt.Sscanf(link, "%d-%d", &a, &b); err != nil {
 			t.Fatalf("%q: %v", link, err)

@@ -77,7 +77,7 @@ func cellsOf(line string) []string {
 func numbers(t *testing.T, text string) []int {
 	t.Helper()
 	var list []int
-	for _, f := range strings.Fields(text) {
+	for f := range strings.FieldsSeq(text) {
 		var n int
 		if _, err := fmt.Sscanf(f, "%d", &n); err != nil {
 			t.Fatalf("%q: %v", text, err)
@@ -111,7 +111,7 @@ func TestPartitionsTable(t *testing.T) {
 // sidesOf reads "1 2 / 3 4 5".
 func sidesOf(t *testing.T, text string) (sides [][]int) {
 	t.Helper()
-	for _, side := range strings.Split(text, "/") {
+	for side := range strings.SplitSeq(text, "/") {
 		sides = append(sides, numbers(t, side))
 	}
 	return sides

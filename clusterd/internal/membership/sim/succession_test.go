@@ -13,7 +13,7 @@ import (
 // lease, which must have ended before a branch without that member becomes active.
 func TestASuccessionWaitsForTheLeaseOfANewMember(t *testing.T) {
 	var p interpreter
-	for _, l := range strings.Split(`seeds n1
+	for l := range strings.SplitSeq(`seeds n1
 start n1 n2
 settle 10s
 lose commit n1 n3 > n2

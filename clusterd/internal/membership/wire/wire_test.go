@@ -102,9 +102,9 @@ type filler struct{ *rand.Rand }
 func (f filler) fill(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
-		for i := range v.NumField() {
-			if v.Field(i).CanSet() { // what is not exported is not on the wire
-				f.fill(v.Field(i))
+		for _, field := range v.Fields() {
+			if field.CanSet() { // what is not exported is not on the wire
+				f.fill(field)
 			}
 		}
 		if info, ok := v.Addr().Interface().(*member.Info); ok { // what a node may tell

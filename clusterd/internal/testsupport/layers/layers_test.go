@@ -340,7 +340,7 @@ func firstWithin(imports []string, ban string) string {
 
 func TestTopLevel(t *testing.T) {
 	allowed := map[string]bool{}
-	for _, name := range strings.Fields("go.mod go.sum internal actor mailbox remote clusterd seedjoin examples docs README.md LICENSE CHANGELOG.md CONTRIBUTING.md") {
+	for name := range strings.FieldsSeq("go.mod go.sum internal actor mailbox remote clusterd seedjoin examples docs README.md LICENSE CHANGELOG.md CONTRIBUTING.md") {
 		allowed[name] = true
 	}
 	entries, err := os.ReadDir(root(t))
@@ -367,7 +367,7 @@ func TestDependenciesHaveReasons(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, mod := range strings.Fields(string(out)) {
+	for mod := range strings.FieldsSeq(string(out)) {
 		if !bytes.Contains(doc, []byte("`"+mod+"`")) {
 			t.Errorf("clusterd/architecture.md gives no reason for %s", mod)
 		}

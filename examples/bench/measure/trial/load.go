@@ -78,8 +78,7 @@ func (l *Load) client(ctx context.Context, key string, id int, writes bool) {
 			l.count(err)
 		}
 		unsure = err != nil && !errors.Is(err, durable.ErrNotDone)
-		var f *actor.Failure
-		if errors.As(err, &f) {
+		if _, ok := errors.AsType[*actor.Failure](err); ok {
 			return
 		}
 		time.Sleep(l.c.Plan.Pause)

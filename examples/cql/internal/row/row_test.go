@@ -23,7 +23,7 @@ func random(r *rand.Rand) *wide.Row {
 		row.Cells = append(row.Cells, c)
 	}
 	if r.IntN(3) == 0 {
-		row.Deleted = proto.Int64(r.Int64N(4))
+		row.Deleted = new(r.Int64N(4))
 	}
 	return wide.Merge(row, row)
 }

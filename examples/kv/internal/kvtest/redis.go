@@ -75,7 +75,7 @@ func (r *Redis) Ask(t *testing.T, words ...[]byte) string {
 
 // Words splits a command at spaces.
 func Words(command string) (words [][]byte) {
-	for _, w := range strings.Fields(command) {
+	for w := range strings.FieldsSeq(command) {
 		words = append(words, []byte(w))
 	}
 	return words

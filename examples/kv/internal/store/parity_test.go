@@ -32,7 +32,7 @@ func script(t *testing.T) (lines []scriptLine) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, text := range strings.Split(string(data), "\n") {
+	for text := range strings.SplitSeq(string(data), "\n") {
 		if text == "" || text[0] == '#' {
 			continue
 		}
@@ -79,7 +79,7 @@ func readGolden(t *testing.T, version int) []string {
 		t.Fatal(err)
 	}
 	var replies []string
-	for _, line := range strings.Split(strings.TrimSuffix(string(data), "\n"), "\n") {
+	for line := range strings.SplitSeq(strings.TrimSuffix(string(data), "\n"), "\n") {
 		r, err := strconv.Unquote(line)
 		if err != nil {
 			t.Fatalf("%s: %v", line, err)

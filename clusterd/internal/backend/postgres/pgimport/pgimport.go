@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -104,10 +105,8 @@ var (
 
 // parse does not quote arguments, which may contain a misplaced password.
 func (c Config) parse() (*pgxpool.Config, error) {
-	for _, arg := range append([]string{c.Schema}, c.Sources...) {
-		if urlLike.MatchString(arg) {
-			return nil, errors.New("a URL was given as a source or a schema")
-		}
+	if slices.ContainsFunc(append([]string{c.Schema}, c.Sources...), urlLike.MatchString) {
+		return nil, errors.New("a URL was given as a source or a schema")
 	}
 	if !clusterName.MatchString(c.Cluster) {
 		return nil, errors.New("the cluster's name must be 1 to 64 letters, digits, '-', '_' or '.'")

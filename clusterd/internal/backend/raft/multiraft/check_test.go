@@ -275,7 +275,7 @@ func direct(ops []*op) error {
 		}
 	}
 	for _, o := range ops {
-		for _, v := range strings.Split(strings.TrimSuffix(o.out, ";"), ";") {
+		for v := range strings.SplitSeq(strings.TrimSuffix(o.out, ";"), ";") {
 			if at, known := called[v]; known && at.After(o.ret) {
 				return fmt.Errorf("%q was seen before it was written", v)
 			}
@@ -305,7 +305,7 @@ func history(ops []*op) []porcupine.Operation {
 	seen := map[string]bool{}
 	ops = ops[:min(len(ops), 60)]
 	for _, o := range ops {
-		for _, v := range strings.Split(o.out, ";") {
+		for v := range strings.SplitSeq(o.out, ";") {
 			seen[v] = seen[v] || !o.ret.IsZero()
 		}
 	}

@@ -35,7 +35,7 @@ func lead(members string) *stage {
 		MaxMessage: 64 << 10, Tombstones: time.Hour, BatchWindow: time.Second,
 	}}
 	v := &memberstate.View{Number: 1, Open: true, NextUp: 1}
-	for _, word := range strings.Fields(members) {
+	for word := range strings.FieldsSeq(members) {
 		info := member.Info{Protocol: 5, Finalized: 4, Voteless: strings.HasSuffix(word, "~")}
 		info.NonVoting = info.Voteless
 		v.Members = append(v.Members, member.Entry{Node: node(word[:1]), Status: member.Up, UpNumber: v.NextUp, Info: info})
