@@ -32,7 +32,7 @@ func startEtcd(ctx context.Context, s *system) (client, error) {
 	e := &etcd{}
 	return e, s.await(ctx, func() (err error) {
 		for _, address := range clients {
-			if e.conn, err = grpc.Dial(address, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy()); err != nil {
+			if e.conn, err = grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()), grpc.WithNoProxy()); err != nil {
 				return err
 			}
 			if e.isLeader(ctx) {
