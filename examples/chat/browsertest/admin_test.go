@@ -99,10 +99,9 @@ func openAdmin(t *testing.T, browser context.Context, address string) *page {
 }
 
 // text is what an element shows.
-func (p *page) text(selector string) (text string) {
+func (p *page) text(selector string) string {
 	p.t.Helper()
-	p.run(chromedp.Evaluate(fmt.Sprintf(`[...document.querySelectorAll(%q)].map((e) => e.innerText).join(" | ")`, selector), &text))
-	return text
+	return p.get(chromedp.Evaluate[string](fmt.Sprintf(`[...document.querySelectorAll(%q)].map((e) => e.innerText).join(" | ")`, selector)))
 }
 
 // says waits until an element shows a text.
@@ -119,7 +118,7 @@ func (p *page) says(selector, want string) {
 // command presses a button by keyboard.
 func (p *page) command(selector string) {
 	p.t.Helper()
-	p.run(chromedp.Focus(selector, chromedp.ByQuery), chromedp.KeyEvent("\r"), chromedp.WaitVisible("#go", chromedp.ByQuery))
+	p.run(chromedp.Focus(chromedp.CSS(selector)), chromedp.KeyEvent("\r"), chromedp.WaitVisible(chromedp.CSS("#go")))
 }
 
 // confirmByKeyboard moves from a command's preview past Cancel to its button, and presses that.
@@ -133,12 +132,12 @@ func (p *page) picture(name string) {
 	if *pictures == "" {
 		return
 	}
-	var png []byte
-	shot := chromedp.FullScreenshot(&png, 100)
+	shot := chromedp.FullScreenshot(100)
 	if name == "dry-run" { // a dialog lies over the window, not over all of the page
-		shot = chromedp.CaptureScreenshot(&png)
+		shot = chromedp.CaptureScreenshot()
 	}
-	p.run(chromedp.Evaluate(`scrollTo(0, 0)`, nil), shot)
+	p.run(chromedp.Evaluate[chromedp.Void](`scrollTo(0, 0)`))
+	png := p.get(shot)
 	if err := os.WriteFile(filepath.Join(*pictures, strings.ReplaceAll(p.t.Name(), "/", "-")+"-"+name+".png"), png, 0o644); err != nil {
 		p.t.Fatal(err)
 	}
@@ -203,13 +202,11 @@ func TestSystemAdminPage(t *testing.T) {
 
 	p.run(chromedp.EmulateViewport(375, 800))
 	p.rest("narrow")
-	var wide int
-	p.run(chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &wide))
+	wide := p.get(chromedp.Evaluate[int](`document.documentElement.scrollWidth - innerWidth`))
 	if wide > 0 {
 		t.Errorf("in a narrow window the page is %d pixels too wide", wide)
 	}
-	var faults []string
-	p.run(chromedp.Evaluate(`performance.getEntriesByType("resource").map((e) => e.name).filter((n) => !n.startsWith(location.origin))`, &faults))
+	faults := p.get(chromedp.Evaluate[[]string](`performance.getEntriesByType("resource").map((e) => e.name).filter((n) => !n.startsWith(location.origin))`))
 	if len(faults) > 0 {
 		t.Errorf("the page loads %q from elsewhere", faults)
 	}
@@ -219,21 +216,21 @@ func TestSystemAdminPage(t *testing.T) {
 // command, which one key must not carry out then.
 func (p *page) lateDryRun() {
 	p.t.Helper()
-	p.run(chromedp.Evaluate(`{
+	p.run(chromedp.Evaluate[chromedp.Void](`{
 		const plain = fetch;
 		window.fetch = (url, how) => how?.method !== "POST" ? plain(url, how) : new Promise((resolve) => {
 			window.fetch = plain;
 			window.answer = () => resolve({ json: () => ({ text: "of the first" }) });
 		});
-	}`, nil))
+	}`))
 	p.command("#whole button")
-	p.run(chromedp.KeyEvent(adminToken+"\r"), chromedp.Poll(`window.answer !== undefined`, nil), chromedp.Click("#cancel", chromedp.ByQuery))
+	p.run(chromedp.KeyEvent(adminToken+"\r"), chromedp.Poll[chromedp.Void](`window.answer !== undefined`), chromedp.Click(chromedp.CSS("#cancel")))
 	p.command("#whole button:last-child")
-	p.run(chromedp.Evaluate(`answer()`, nil), chromedp.WaitEnabled("#go", chromedp.ByQuery))
+	p.run(chromedp.Evaluate[chromedp.Void](`answer()`), chromedp.WaitEnabled(chromedp.CSS("#go")))
 	if got, want := p.text("#go"), "Preview"; got != want {
 		p.t.Fatalf("after the dry run of another command the button says %q, want %q", got, want)
 	}
-	p.run(chromedp.Click("#cancel", chromedp.ByQuery))
+	p.run(chromedp.Click(chromedp.CSS("#cancel")))
 }
 
 // rest takes a picture once the curves have some points.

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/cdproto/runtime"
 	"github.com/chromedp/chromedp"
@@ -40,7 +41,7 @@ func browser(t *testing.T) context.Context {
 	}
 	allocator, stop := chromedp.NewExecAllocator(context.Background(),
 		chromedp.ExecPath(path), chromedp.UserDataDir(profile), chromedp.Headless, chromedp.NoSandbox,
-		chromedp.DisableGPU, chromedp.NoFirstRun, chromedp.WSURLReadTimeout(upTime),
+		chromedp.DisableGPU, chromedp.NoFirstRun, chromedp.StartTimeout(upTime),
 		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-background-networking", true),
 		chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true))
 	ctx, end := chromedp.NewContext(allocator)
@@ -49,7 +50,7 @@ func browser(t *testing.T) context.Context {
 		stop()
 		_ = os.RemoveAll(profile) // what Chromium still writes at its end stays in the temporary folder
 	})
-	if err := chromedp.Run(ctx); err != nil {
+	if err := chromedp.Do(ctx); err != nil {
 		t.Fatal(err)
 	}
 	return ctx
@@ -66,11 +67,12 @@ func newTab(t *testing.T, browser context.Context, url string, width, height int
 	t.Helper()
 	ctx, cancel := chromedp.NewContext(browser)
 	t.Cleanup(cancel)
-	if err := chromedp.Run(ctx); err != nil { // the tab lives as long as the context of its first run
+	if err := chromedp.Do(ctx); err != nil { // the tab lives as long as the context of its first run
 		t.Fatal(err)
 	}
 	p := &page{t, ctx}
-	p.run(emulation.SetFocusEmulationEnabled(true), chromedp.EmulateViewport(width, height), chromedp.Navigate(url))
+	p.run(send(emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{Enabled: true}),
+		chromedp.EmulateViewport(width, height), chromedp.Navigate(url))
 	return p
 }
 
@@ -94,15 +96,14 @@ func (p *page) check(name string, test func(p *page)) {
 
 func (p *page) evaluate(script string) {
 	p.t.Helper()
-	p.run(chromedp.Evaluate("{"+script+"}", new(*runtime.RemoteObject)))
+	p.get(chromedp.Evaluate[*runtime.RemoteObject]("{" + script + "}"))
 }
 
 // waitFor waits until a JavaScript expression is true.
 func (p *page) waitFor(condition string) {
 	p.t.Helper()
 	proctest.Eventually(p.t, pageTime, func() error {
-		var ok bool
-		if err := chromedp.Run(p.ctx, chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok { // it fails during navigation
+		if ok, err := chromedp.Run(p.ctx, chromedp.Evaluate[bool]("Boolean("+condition+")")); !ok { // it fails during navigation
 			return fmt.Errorf("waiting for %s (error: %v)", condition, err)
 		}
 		return nil
@@ -112,8 +113,7 @@ func (p *page) waitFor(condition string) {
 // wantTrue checks a JavaScript expression once.
 func (p *page) wantTrue(condition string) {
 	p.t.Helper()
-	var ok bool
-	if p.run(chromedp.Evaluate("Boolean("+condition+")", &ok)); !ok {
+	if !p.get(chromedp.Evaluate[bool]("Boolean(" + condition + ")")) {
 		p.t.Errorf("got false for %s", condition)
 	}
 }
@@ -128,33 +128,47 @@ func (p *page) setHidden(hidden bool) {
 		document.dispatchEvent(new Event("visibilitychange"))`, hidden))
 }
 
-func (p *page) run(actions ...chromedp.Action) {
+func (p *page) run(actions ...chromedp.Action[chromedp.Void]) {
+	p.t.Helper()
+	p.get(chromedp.Steps(actions...))
+}
+
+// get returns the result of an action. It fails the test if the action fails or takes longer than upTime.
+func (p *page) get[T any](action chromedp.Action[T]) T {
 	p.t.Helper()
 	ctx, cancel := context.WithTimeout(p.ctx, upTime)
 	defer cancel()
-	if err := chromedp.Run(ctx, actions...); err != nil {
+	result, err := chromedp.Run(ctx, action)
+	if err != nil {
 		p.t.Fatal(err)
 	}
+	return result
+}
+
+// send makes an action of a DevTools protocol command that has no result.
+func send[P any](command cdp.Command[P, cdp.Empty], params P) chromedp.Action[chromedp.Void] {
+	return chromedp.Func(func(ctx context.Context, target *chromedp.Target) error {
+		_, err := cdp.Call(ctx, target, command, params)
+		return err
+	})
 }
 
 // say types a line and presses Enter.
 func (p *page) say(text string) {
 	p.t.Helper()
-	p.run(chromedp.SendKeys("[data-testid=compose]", text+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("[data-testid=compose]"), text+"\r"))
 }
 
 // lines are those that the room has, as the page shows them.
-func (p *page) lines() (all []string) {
+func (p *page) lines() []string {
 	p.t.Helper()
-	p.run(chromedp.Evaluate(`[...document.querySelectorAll("[data-testid=message][data-seq]")]
-		.map((m) => m.dataset.user + ": " + m.querySelector("[data-testid=message-text]").textContent)`, &all))
-	return all
+	return p.get(chromedp.Evaluate[[]string](`[...document.querySelectorAll("[data-testid=message][data-seq]")]
+		.map((m) => m.dataset.user + ": " + m.querySelector("[data-testid=message-text]").textContent)`))
 }
 
-func (p *page) attribute(selector, name string) (value string) {
+func (p *page) attribute(selector, name string) string {
 	p.t.Helper()
-	p.run(chromedp.Evaluate(fmt.Sprintf(`document.querySelector(%q).dataset[%q] ?? ""`, selector, name), &value))
-	return value
+	return p.get(chromedp.Evaluate[string](fmt.Sprintf(`document.querySelector(%q).dataset[%q] ?? ""`, selector, name)))
 }
 
 func (p *page) home() string { return p.attribute("[data-testid=room-home]", "home") }
@@ -174,6 +188,8 @@ func (p *page) shows(within time.Duration, want ...string) {
 }
 
 // scheme makes the page light or dark.
-func scheme(name string) chromedp.Action {
-	return emulation.SetEmulatedMedia().WithFeatures([]*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: name}})
+func scheme(name string) chromedp.Action[chromedp.Void] {
+	return send(emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
+		Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: name}},
+	})
 }

@@ -40,7 +40,7 @@ func TestSystemChatPage(t *testing.T) {
 		p.shows(upTime, "Ada: hello")
 	})
 	ada.check("room button keeps the focus", func(p *page) {
-		p.run(chromedp.Focus("[data-room=go] button", chromedp.ByQuery))
+		p.run(chromedp.Focus(chromedp.CSS("[data-room=go] button")))
 		open(p.t, chromium, address, "another", "Ken")
 		p.says("[data-room=another] .n", "1")
 		p.wantTrue(`document.activeElement.matches("[data-room=go] button")`)
@@ -65,7 +65,7 @@ func TestSystemChatPage(t *testing.T) {
 		p.says(".mine", "hello")
 	})
 	ada.check("draft stays in its room", func(p *page) {
-		p.run(chromedp.SendKeys("#compose", "draft", chromedp.ByQuery))
+		p.run(chromedp.SendKeys(chromedp.CSS("#compose"), "draft"))
 		p.goTo("elsewhere")
 		p.wantTrue(`document.querySelector("#compose").value === ""`)
 		p.goTo("go")
@@ -85,7 +85,7 @@ func TestSystemChatPage(t *testing.T) {
 // goTo enters a room of the chat.
 func (p *page) goTo(room string) {
 	p.t.Helper()
-	p.run(chromedp.SendKeys("#newroom-name", room+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#newroom-name"), room+"\r"))
 	p.says("#room-name", room)
 }
 
@@ -96,8 +96,7 @@ func (p *page) checkContrast() {
 	for _, name := range []string{"dark", "light"} {
 		p.run(scheme(name))
 		p.waitFor(`document.getAnimations().length === 0`)
-		var faint []string
-		p.run(chromedp.Evaluate(`{
+		faint := p.get(chromedp.Evaluate[[]string](`{
 			const luminance = (color) => color.match(/[\d.]+/g).slice(0, 3).map((c) => c / 255)
 				.reduce((sum, c, i) => sum + [0.2126, 0.7152, 0.0722][i] * (c <= 0.04045 ? c / 12.92 : ((c + 0.055) / 1.055) ** 2.4), 0.05);
 			const behind = (e) => getComputedStyle(e).backgroundColor.startsWith("rgba") ? behind(e.parentElement) : getComputedStyle(e).backgroundColor;
@@ -106,7 +105,7 @@ func (p *page) checkContrast() {
 				const ratio = luminance(getComputedStyle(e).color) / luminance(behind(e));
 				return Math.max(ratio, 1 / ratio) < 4.5;
 			}).map((e) => e.textContent);
-		}`, &faint))
+		}`))
 		if len(faint) > 0 {
 			p.t.Errorf("%s: the contrast of %q is below 4.5:1", name, faint)
 		}

@@ -17,7 +17,7 @@ func (p *page) checkHeldEnter(button string) {
 		};
 		window.restore = () => { window.fetch = plain; };`)
 	defer p.evaluate(`restore(); document.querySelector("#command").close()`)
-	p.run(chromedp.Focus(button, chromedp.ByQuery), chromedp.KeyEvent("\r\r"))
+	p.run(chromedp.Focus(chromedp.CSS(button)), chromedp.KeyEvent("\r\r"))
 	p.says("#effect", "This would happen")
 	p.run(chromedp.KeyEvent("\r\r\r"))
 	p.wantTrue(`!confirmed && document.querySelector("#command").open`)
@@ -51,7 +51,7 @@ func (p *page) checkWrongToken() {
 	}
 	p.click("#cancel")
 	p.click("#entities-tab")
-	p.run(chromedp.SendKeys("#unlock-token", "naïve€\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), "naïve€\r"))
 	p.says("#unlock-error", wrongToken)
 }
 

@@ -102,7 +102,7 @@ func (p *page) browse(text string) {
 	p.says("#kinds", "invoice")
 	p.omits("main", "2027-", "quota", text)
 	p.checkLayouts("locked")
-	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), adminToken+"\r"))
 	p.says("#failing", failure) // without a click, and long before the task is overdue
 	p.says("#ids", "2027-000019")
 	p.omits("main", "pando.", "overdue", "Parked sends", "Stuck handlers", "projections")
@@ -121,14 +121,13 @@ func (p *page) browse(text string) {
 	p.lock() // keeps the entity
 	p.says("#entity", "Enter the admin token")
 	p.omits("main", "quota", "Customer", "seat-")
-	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), adminToken+"\r"))
 	p.says("#entity", failure)
 
 	p.lock()
-	p.run(chromedp.Evaluate(`location.hash = "token=`+adminToken+`"`, nil))
+	p.run(chromedp.Evaluate[chromedp.Void](`location.hash = "token=` + adminToken + `"`))
 	p.says("#failing", failure)
-	var address string
-	p.run(chromedp.Location(&address))
+	address := p.get(chromedp.Location())
 	if strings.Contains(address, adminToken) {
 		p.t.Errorf("the token remains in the address %s", address)
 	}
@@ -146,12 +145,12 @@ func (p *page) browseIDs(unusual string) {
 	p.says("#ids tr:first-child", "2027-000020")
 	p.click("#ids a")
 	p.says("#entity", `"Status": "draft"`)
-	p.run(chromedp.Evaluate(`history.back()`, nil), chromedp.WaitVisible("#ids [aria-busy=false]", chromedp.ByQuery))
+	p.run(chromedp.Evaluate[chromedp.Void](`history.back()`), chromedp.WaitVisible(chromedp.CSS("#ids [aria-busy=false]")))
 	p.says("#ids", "Page 2")
 	p.click("#ids [aria-label=Previous]")
 	p.says("#ids tr:first-child", "2027-000000")
 	for _, search := range []struct{ prefix, want string }{{"2027-00019", "2027-000199"}, {"nothing", "No ID starts with"}, {unusual[:5], unusual}} {
-		p.run(chromedp.Focus("#prefix", chromedp.ByQuery), chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(search.prefix))
+		p.run(chromedp.Focus(chromedp.CSS("#prefix")), chromedp.Evaluate[chromedp.Void](`document.activeElement.select()`), chromedp.KeyEvent(search.prefix))
 		p.says("#ids", search.want)
 		p.omits("#ids", "2027-000000", "Next")
 	}
@@ -217,13 +216,13 @@ func (p *page) checkRecoveryCommands() {
 // reload. It stands in for states that take too long to reach.
 func (p *page) rewrite(route, expression string) {
 	p.t.Helper()
-	p.run(chromedp.Evaluate(fmt.Sprintf(`{
+	p.run(chromedp.Evaluate[chromedp.Void](fmt.Sprintf(`{
 		const plain = fetch;
 		window.fetch = async (url, options) => {
 			const response = await plain(url, options);
 			return url.split("?")[0] === %q ? Response.json(await response.json().then((body) => %s)) : response;
 		};
-	}`, route, expression), nil))
+	}`, route, expression)))
 }
 
 // omits waits until an element shows none of some texts.
@@ -244,10 +243,9 @@ func (p *page) omits(selector string, texts ...string) {
 func (p *page) checkLayouts(name string) {
 	p.t.Helper()
 	for _, width := range []int64{375, 1280} {
-		var images, overflow int
-		p.run(chromedp.EmulateViewport(width, 760),
-			chromedp.Evaluate(`document.querySelectorAll("main img:not(.empty img)").length`, &images),
-			chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &overflow))
+		p.run(chromedp.EmulateViewport(width, 760))
+		images := p.get(chromedp.Evaluate[int](`document.querySelectorAll("main img:not(.empty img)").length`))
+		overflow := p.get(chromedp.Evaluate[int](`document.documentElement.scrollWidth - innerWidth`))
 		if images > 0 || overflow > 0 {
 			p.t.Errorf("%s at %d pixels: users' text became %d elements, and the page is %d pixels too wide", name, width, images, overflow)
 		}

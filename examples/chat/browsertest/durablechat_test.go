@@ -91,7 +91,7 @@ func TestSystemDurableChat(t *testing.T) {
 		other.setHidden(false)
 		other.waitFor(fmt.Sprintf(`document.querySelector("[data-seq='%d']")`, len(ada.written)+len(other.written)))
 		if missed > 100 {
-			other.run(chromedp.Click("#earlier", chromedp.ByQuery))
+			other.run(chromedp.Click(chromedp.CSS("#earlier")))
 		}
 		agree(ada, other)
 	}
@@ -112,7 +112,7 @@ func TestSystemDurableChat(t *testing.T) {
 // checkRoomChangeWithoutNode needs a page in the room "general", with unsent lines and no node.
 func checkRoomChangeWithoutNode(p *page) {
 	p.wantTrue(asksBeforeClosing)
-	p.run(chromedp.SendKeys("#join input", "elsewhere\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#join input"), "elsewhere\r"))
 	p.says("h1", "elsewhere")
 	p.says("#unsent", "Sending to general")
 	p.checkLayouts("unsent")
@@ -122,7 +122,8 @@ func checkRoomChangeWithoutNode(p *page) {
 
 func checkLongLine(p *page) {
 	defer p.evaluate(`document.forms.compose.text.value = ""`)
-	p.run(chromedp.Focus("[data-testid=compose]", chromedp.ByQuery), input.InsertText(strings.Repeat("x", 2500)), chromedp.KeyEvent("\r"))
+	p.run(chromedp.Focus(chromedp.CSS("[data-testid=compose]")),
+		send(input.InsertText, input.InsertTextParams{Text: strings.Repeat("x", 2500)}), chromedp.KeyEvent("\r"))
 	p.says("#error", "2,500 characters")
 	p.wantTrue(`document.forms.compose.text.value.length === 2500 && !document.querySelector("#scroller").innerText.includes("xxx")`)
 }
@@ -152,15 +153,14 @@ type chatter struct {
 
 func openChatter(t *testing.T, browser context.Context, address, user string) *chatter {
 	c := &chatter{page: newTab(t, browser, "http://"+address, 1000, 560), user: user}
-	c.run(chromedp.SetValue("#user", user, chromedp.ByQuery))
+	c.run(chromedp.SetValue(chromedp.CSS("#user"), user))
 	return c
 }
 
 func (c *chatter) waitUntilSent() {
 	c.t.Helper()
 	proctest.Eventually(c.t, backTime, func() error {
-		var n int
-		if c.run(chromedp.Evaluate(`document.querySelectorAll("#unsent article").length`, &n)); n > 0 {
+		if n := c.get(chromedp.Evaluate[int](`document.querySelectorAll("#unsent article").length`)); n > 0 {
 			return fmt.Errorf("%d lines of %s are not acknowledged", n, c.user)
 		}
 		return nil
@@ -184,7 +184,7 @@ func (c *chatter) burst(n int) {
 }
 
 func (c *chatter) enter(room string) {
-	c.run(chromedp.SendKeys("#join input", room+"\r", chromedp.ByQuery))
+	c.run(chromedp.SendKeys(chromedp.CSS("#join input"), room+"\r"))
 	c.waitFor(fmt.Sprintf(`document.querySelector("h1").textContent === %q`, room))
 	c.written = nil
 }
@@ -212,7 +212,7 @@ func writeChatScreenshot(ada, grace *chatter) {
 	ada.enter("operations")
 	grace.enter("operations")
 	grace.user = "Grace"
-	grace.run(chromedp.SetValue("#user", grace.user, chromedp.ByQuery))
+	grace.run(chromedp.SetValue(chromedp.CSS("#user"), grace.user))
 	for i, text := range []string{"I just killed all three nodes.", "I kept typing. Did my lines arrive?", "Yes, each of them once.", "And the older ones?", "They are all still in general."} {
 		[]*chatter{ada, grace}[i%2].write(text)
 		agree(ada, grace)

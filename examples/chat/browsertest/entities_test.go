@@ -51,7 +51,7 @@ func startShop(t *testing.T, item string) *store {
 // click finds and clicks an element in one step, because the page redraws its lists.
 func (p *page) click(selector string) {
 	p.t.Helper()
-	p.run(chromedp.Evaluate("document.querySelector(`"+selector+"`).click()", nil))
+	p.run(chromedp.Evaluate[chromedp.Void]("document.querySelector(`" + selector + "`).click()"))
 }
 
 // TestSystemEntityPage finds a hot and a stuck entity, and cleans up after a failed send.
@@ -76,9 +76,9 @@ func TestSystemEntityPage(t *testing.T) {
 	p.click("#entities-tab")
 	p.says("#stuck", "Enter the admin token")
 	p.omits("main", "cart/grace", "reserveStock", "sold_out")
-	p.run(chromedp.SendKeys("#unlock-token", "wrong\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), "wrong\r"))
 	p.says("#unlock-error", wrongToken)
-	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), adminToken+"\r"))
 
 	p.click("#activity-tab")
 	p.says("#busiest li:first-child", "cart/flash-sale")
@@ -123,7 +123,7 @@ func TestSystemEntityPage(t *testing.T) {
 // browseRunning pages through the carts, which are in memory, and opens the one whose ID begins with unusual.
 func (p *page) browseRunning(unusual string) {
 	search := func(prefix string) {
-		p.run(chromedp.Focus("#prefix", chromedp.ByQuery), chromedp.Evaluate(`document.activeElement.select()`, nil), chromedp.KeyEvent(prefix+"\r"))
+		p.run(chromedp.Focus(chromedp.CSS("#prefix")), chromedp.Evaluate[chromedp.Void](`document.activeElement.select()`), chromedp.KeyEvent(prefix+"\r"))
 	}
 	p.says("#ids", "Page 1")
 	p.says("#ids code", "127.0.0.1:")
@@ -159,13 +159,13 @@ func (p *page) confirm(button, preview string) {
 	p.click("#go")
 	p.says("#effect:not([hidden])", preview)
 	p.click("#go")
-	p.run(chromedp.WaitNotVisible("#command", chromedp.ByQuery))
+	p.run(chromedp.WaitNotVisible(chromedp.CSS("#command")))
 }
 
 func (p *page) writeScreenshot(path string) {
 	p.t.Helper()
-	var png []byte
-	p.run(chromedp.Evaluate(`scrollTo(0, 0)`, nil), chromedp.FullScreenshot(&png, 100))
+	p.run(chromedp.Evaluate[chromedp.Void](`scrollTo(0, 0)`))
+	png := p.get(chromedp.FullScreenshot(100))
 	if err := os.WriteFile(path, png, 0o644); err != nil {
 		p.t.Fatal(err)
 	}

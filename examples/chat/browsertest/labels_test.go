@@ -19,7 +19,7 @@ func TestSystemNodeLabelsAreDistinct(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &page{t, browser(t)}
-	p.run(chromedp.Evaluate(strings.ReplaceAll(string(module), "export ", ""), nil))
+	p.run(chromedp.Evaluate[chromedp.Void](strings.ReplaceAll(string(module), "export ", "")))
 	for addresses, want := range map[string]string{
 		"127.0.0.1:7001 127.0.0.1:7002":     ":7001 :7002",
 		"10.0.0.1:7101 10.0.0.2:7101":       ".0.1 .0.2",
@@ -28,8 +28,7 @@ func TestSystemNodeLabelsAreDistinct(t *testing.T) {
 		"[fd00::1]:7101 [fd00::2]:7101":     "…:1 …:2",
 		"a:1 a:2 b:1":                       "a:1 a:2 b:1",
 	} {
-		var got string
-		p.run(chromedp.Evaluate(fmt.Sprintf(`[...labels(%q.split(" ").map((address) => ({address}))).values()].join(" ")`, addresses), &got))
+		got := p.get(chromedp.Evaluate[string](fmt.Sprintf(`[...labels(%q.split(" ").map((address) => ({address}))).values()].join(" ")`, addresses)))
 		if got != want {
 			t.Errorf("%s: got %q, want %q", addresses, got, want)
 		}
@@ -45,9 +44,8 @@ func TestSystemAdminLabelsAreNoFractions(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := &page{t, browser(t)}
-	var got string
-	p.run(chromedp.Evaluate(strings.ReplaceAll(string(module), "export ", ""), nil),
-		chromedp.Evaluate(`[...labels(["10.0.0.1:7000", "10.0.0.2:7000"]).values()].join(" ")`, &got))
+	p.run(chromedp.Evaluate[chromedp.Void](strings.ReplaceAll(string(module), "export ", "")))
+	got := p.get(chromedp.Evaluate[string](`[...labels(["10.0.0.1:7000", "10.0.0.2:7000"]).values()].join(" ")`))
 	if want := ".0.1 .0.2"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}

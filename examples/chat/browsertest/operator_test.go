@@ -18,15 +18,15 @@ const (
 func (p *page) unlockAt(fragment string) {
 	p.t.Helper()
 	p.says("#kinds", "invoice")
-	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery), chromedp.WaitVisible("#lock", chromedp.ByQuery),
-		chromedp.Evaluate(fmt.Sprintf("location.hash = %q", fragment), nil))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), adminToken+"\r"), chromedp.WaitVisible(chromedp.CSS("#lock")),
+		chromedp.Evaluate[chromedp.Void](fmt.Sprintf("location.hash = %q", fragment)))
 }
 
 // lock presses Lock, and waits for the reload.
 func (p *page) lock() {
 	p.t.Helper()
 	p.click("#lock")
-	p.run(chromedp.WaitReady("#lock[hidden]", chromedp.ByQuery))
+	p.run(chromedp.WaitReady(chromedp.CSS("#lock[hidden]")))
 	p.says("#live", "live")
 }
 
@@ -35,11 +35,11 @@ func (p *page) checkToken() {
 	p.run(chromedp.Reload())
 	p.says("#entity", `"Customer": "ada"`)
 
-	p.run(chromedp.Evaluate(`sessionStorage.setItem(sessionStorage.key(0), "outdated")`, nil), chromedp.Reload())
+	p.run(chromedp.Evaluate[chromedp.Void](`sessionStorage.setItem(sessionStorage.key(0), "outdated")`), chromedp.Reload())
 	p.says("#unlock-error", wrongToken)
 	p.checkLocked()
 
-	p.run(chromedp.SendKeys("#unlock-token", adminToken+"\r", chromedp.ByQuery))
+	p.run(chromedp.SendKeys(chromedp.CSS("#unlock-token"), adminToken+"\r"))
 	p.says("#entity", `"Customer": "ada"`)
 	p.lock()
 	p.checkLocked()
@@ -50,16 +50,14 @@ func (p *page) checkLocked() {
 	p.t.Helper()
 	p.says("#entity", "Enter the admin token")
 	p.omits("main", "Customer", "Delete")
-	var kept int
-	p.run(chromedp.Evaluate(`sessionStorage.length + localStorage.length + document.cookie.length`, &kept))
+	kept := p.get(chromedp.Evaluate[int](`sessionStorage.length + localStorage.length + document.cookie.length`))
 	if kept > 0 {
 		p.t.Error("the browser still stores the token")
 	}
 	for target, method := range map[string]string{
 		"list?kind=invoice&states=true": "GET", "delete?kind=invoice&id=2027-000001": "POST", "cancel?kind=invoice&id=a&name=b": "POST", "retry?id=1": "POST",
 	} {
-		var status int
-		p.run(chromedp.Evaluate(fmt.Sprintf(`{ const r = new XMLHttpRequest(); r.open(%q, %q, false); r.send(); r.status }`, method, target), &status))
+		status := p.get(chromedp.Evaluate[int](fmt.Sprintf(`{ const r = new XMLHttpRequest(); r.open(%q, %q, false); r.send(); r.status }`, method, target)))
 		if status != http.StatusUnauthorized {
 			p.t.Errorf("%s %s: got status %d, want 401", method, target, status)
 		}
@@ -148,7 +146,7 @@ func (p *page) checkDelete(s *store) {
 	p.says("#effect", "This would happen: invoice/mistake")
 	p.picture("dry-run")
 	// The second half of a double click on Preview is no confirmation.
-	p.run(chromedp.Evaluate(`document.getElementById("go").dispatchEvent(new MouseEvent("click", { detail: 2, cancelable: true }))`, nil))
+	p.run(chromedp.Evaluate[chromedp.Void](`document.getElementById("go").dispatchEvent(new MouseEvent("click", { detail: 2, cancelable: true }))`))
 	p.click("#cancel")
 	p.saysAfterRefresh("grace")
 	p.confirm("#entity-delete", "invoice/mistake")

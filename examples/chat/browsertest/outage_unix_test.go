@@ -81,7 +81,8 @@ func TestSystemAdminPageInOutages(t *testing.T) {
 	proxy := httptest.NewTLSServer(http.StripPrefix("/pando", forward))
 	t.Cleanup(proxy.Close)
 	p := newTab(t, chromium, "about:blank", 1280, 900)
-	p.run(security.SetIgnoreCertificateErrors(true), chromedp.Navigate(proxy.URL+"/pando/"))
+	p.run(send(security.SetIgnoreCertificateErrors, security.SetIgnoreCertificateErrorsParams{Ignore: true}),
+		chromedp.Navigate(proxy.URL+"/pando/"))
 	p.unlockAt("entities?kind=invoice&id=7")
 	p.says("#entity", `"Customer": "ada"`)
 	p.click("#cluster-tab")

@@ -83,14 +83,12 @@ func (p *page) checkPhone() {
 	t := p.t
 	p.run(chromedp.EmulateViewport(390, 844))
 	for tab, want := range map[string]string{"side": "[data-testid=rooms]", "grove": "[data-testid=members]", "chat": "[data-testid=compose]"} {
-		p.run(chromedp.Click(".tabs [data-to="+tab+"]", chromedp.ByQuery), chromedp.WaitVisible(want, chromedp.ByQuery))
-		var visible []string
-		p.run(chromedp.Evaluate(`["side", "chat", "grove"].filter((id) => document.getElementById(id).offsetParent !== null)`, &visible))
+		p.run(chromedp.Click(chromedp.CSS(".tabs [data-to="+tab+"]")), chromedp.WaitVisible(chromedp.CSS(want)))
+		visible := p.get(chromedp.Evaluate[[]string](`["side", "chat", "grove"].filter((id) => document.getElementById(id).offsetParent !== null)`))
 		if !slices.Equal(visible, []string{tab}) {
 			t.Errorf("tab %s: got %v visible, want it alone", tab, visible)
 		}
-		var overflow int
-		p.run(chromedp.Evaluate(`document.documentElement.scrollWidth - innerWidth`, &overflow))
+		overflow := p.get(chromedp.Evaluate[int](`document.documentElement.scrollWidth - innerWidth`))
 		if overflow > 0 {
 			t.Errorf("tab %s: the page is %d pixels too wide", tab, overflow)
 		}
@@ -133,17 +131,15 @@ func TestSystemPicture(t *testing.T) {
 	}
 	ada := people["Ada"]
 	proctest.Eventually(t, upTime, func() error { // the lobby has heard of all rooms
-		var rooms int
-		ada.run(chromedp.Evaluate(`document.querySelectorAll("[data-testid=rooms] small").length`, &rooms))
+		rooms := ada.get(chromedp.Evaluate[int](`document.querySelectorAll("[data-testid=rooms] small").length`))
 		if rooms != 3 {
 			return errors.New("the page does not list three rooms yet")
 		}
 		return nil
 	})
-	var picture []byte
 	ada.run(scheme("light"), chromedp.EmulateViewport(1440, 860, chromedp.EmulateScale(1.5)),
-		chromedp.Sleep(time.Second), // for what moves on the page
-		chromedp.CaptureScreenshot(&picture))
+		chromedp.Sleep(time.Second)) // for what moves on the page
+	picture := ada.get(chromedp.CaptureScreenshot())
 	if err := os.WriteFile(filepath.Join(root, "docs", "chat.png"), picture, 0o644); err != nil {
 		t.Fatal(err)
 	}
