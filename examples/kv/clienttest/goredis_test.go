@@ -116,9 +116,9 @@ func features(t *testing.T, r *redis.ClusterClient) {
 	var keys []string
 	ok(r.ForEachMaster(ctx, func(ctx context.Context, n *redis.Client) error {
 		it := n.Scan(ctx, 0, "p*", 20).Iterator()
-		for it.Next(ctx) {
+		for key := range it.Vals(ctx) {
 			mu.Lock()
-			keys = append(keys, it.Val())
+			keys = append(keys, key)
 			mu.Unlock()
 		}
 		return it.Err()
