@@ -146,6 +146,9 @@ func (c *core) tryStopIdle() bool {
 	if c.phase != running || c.stopRequested || c.failed || c.x != nil || !c.unfiltered || !c.h.stopsWithoutUserCode() {
 		return false
 	}
+	if c.stopWaiters != nil { // another Stop is about to send its request, and nothing was queued before that
+		c.stopWaiters.reached = true
+	}
 	c.phase = stopping
 	c.finishStop()
 	return true
