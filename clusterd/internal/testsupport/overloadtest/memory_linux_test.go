@@ -61,7 +61,7 @@ func TestSystemNodesStayWithinTheirMemory(t *testing.T) {
 		id := first.idHere("slow")
 		first.flood("large", id, 200_000, 1500)
 		second.flood("large", id, 200_000, 1500)
-		first.awaitProblem("messages are waiting for counter", func() { first.flood("large", id, 200_000, 100) })
+		first.awaitProblem("messages are waiting for an entity of the kind counter", func() { first.flood("large", id, 200_000, 100) })
 	}, speedUp)
 
 	phase("slow subscriber", func() {
