@@ -204,13 +204,13 @@ func (m *Machine) emitLost(discarded *hashTree, again map[Name]*Entry) {
 }
 
 // writesToReplay returns the writes that a caller still awaits and that were lost with the discarded
-// state. It skips keys with early writes.
+// state. It skips keys with early writes, and owned rows, which are early writes unless they were deleted.
 func (m *Machine) writesToReplay(early map[Name]*Entry) map[Name]*Entry {
 	again := map[Name]*Entry{}
 	for _, w := range m.push.waits.Scan { // oldest first
 		e := w.entry
 		name, now := Name{e.Table, e.Key}, m.tree.get(e.keyHash, e.Table, e.Key)
-		if w.lastPull == 0 && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
+		if w.lastPull == 0 && !e.Owned && early[name] == nil && (now == nil || now.Stamp.Compare(e.Stamp) < 0) {
 			again[name] = e
 		}
 	}

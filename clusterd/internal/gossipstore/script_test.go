@@ -157,3 +157,29 @@ func TestReadDuringTheCopy(t *testing.T) {
 		t.Error(w.err)
 	}
 }
+
+// TestAwaitedOwnedRowStaysDeletedAfterRejoin: a member that is cut off deletes a row whose confirmation it still
+// awaits. The tombstone ends with its former UID, so nothing would delete the row again.
+func TestAwaitedOwnedRowStaysDeletedAfterRejoin(t *testing.T) {
+	w := newWorld(1, 3, rules{})
+	w.play(5 * time.Second)
+	p, confirmed := w.procs[0], 0
+	w.play(0, 1)
+	for i, key := range []string{"deleted", "kept"} {
+		p.waits[uint64(i+1)] = func() { confirmed++ }
+		p.write(Write{Table: "t", Key: key, Owned: true})
+		p.step(func(now time.Time) { p.m.AwaitWrite(now, uint64(i+1), "t", key, All) })
+	}
+	p.write(Write{Table: "t", Key: "deleted", Owned: true, Deleted: true})
+	w.play(6*time.Second, 1)
+	w.play(5*time.Second, 0)
+	for _, o := range w.procs {
+		_, deleted := o.m.Get("t", "deleted")
+		if _, kept := o.m.Get("t", "kept"); deleted || !kept {
+			t.Errorf("%v has the deleted row: %v, and the other: %v", o.node, deleted, kept)
+		}
+	}
+	if confirmed != 2 || w.err != nil {
+		t.Errorf("%d waits have ended, want 2; error: %v", confirmed, w.err)
+	}
+}
