@@ -352,6 +352,13 @@ func (s *shape) voters() (n int) {
 	return n
 }
 
+// isLastHost reports whether a node hosts a kind that only the leaving nodes host.
+func (s *shape) isLastHost(i int, leaving []int) bool {
+	return !s.roles[i].proxy && !slices.ContainsFunc(s.nodes(), func(j int) bool {
+		return (j == stays || !slices.Contains(leaving, j)) && !s.roles[j].proxy && (s.roles[j].back || !s.roles[i].back)
+	})
+}
+
 // leave has nodes leave at one time.
 func (s *shape) leave(nodes ...int) {
 	var wg sync.WaitGroup
@@ -359,6 +366,7 @@ func (s *shape) leave(nodes ...int) {
 		if _, runs := s.roles[i]; !runs || i == stays {
 			continue
 		}
+		lastHost := s.isLastHost(i, nodes)
 		delete(s.roles, i)
 		s.sends(i, false)
 		wg.Go(func() {
@@ -366,7 +374,8 @@ func (s *shape) leave(nodes ...int) {
 				time.Sleep(time.Second) // what it has sent arrives
 			}
 			leave := s.Node(i).Close
-			if s.faulty && !s.rough { // the others remove it if a handler hangs
+			// The others remove it if a handler hangs, or if slow ones have queued work that no host takes over.
+			if s.faulty && (!s.rough || lastHost) {
 				leave = func() error { return s.Node(i).Leave(s.T.Context()) }
 			}
 			if err := leave(); err != nil {

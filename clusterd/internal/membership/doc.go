@@ -31,7 +31,7 @@
 // facts and a clock; the engine itself passes messages on and joins the answers:
 //
 //	who is there?                     roster, of memberstate and gossip; state for each: peers
-//	who is told what, and when?       gossiper
+//	who receives what, and when?      gossiper
 //	who is silent, who unreachable?   detector and phi, reach; for links brokenlink
 //	who is removed, and when?         removal
 //	who leads?                        leader

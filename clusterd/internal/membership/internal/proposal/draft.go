@@ -31,7 +31,7 @@ type Situation struct {
 	Views         *viewchain.Chain
 	RosterSize    int                            // members and joiners
 	AllReachable  bool                           // everybody in the last view can be reached
-	DueForDowning []member.Node                  // who has been unreachable for long enough, sorted
+	DueForDowning []member.Node                  // the members that have been unreachable for long enough, sorted
 	CanBecomeUp   func(*memberstate.Record) bool // whether a joiner may become Up
 }
 
