@@ -10,8 +10,8 @@ import (
 
 // Batch collects the writes of one transaction. The zero value is empty.
 //
-// Each kind of write is one statement, with one text for a single row and one for more, so a connection
-// prepares few statements however the writes are combined. One statement must not change a row twice.
+// Each kind of write is one statement with a fixed text, so a connection prepares few statements however
+// the writes are combined. One statement must not change a row twice.
 type Batch struct {
 	fences    table
 	rows      map[*write]*table

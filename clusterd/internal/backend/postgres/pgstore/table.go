@@ -44,33 +44,24 @@ func (t *table) add(values ...any) {
 
 // unnest appends the columns to a statement's arguments, and returns the SQL that yields the rows. The
 // table must not be empty. In a FROM clause, the server would first copy each array into a tuple store.
-//
-// A single row is passed as plain values, which spares a lone caller the encoding and unnesting of arrays.
 func (t table) unnest(args []any) (string, []any) {
 	params := make([]string, len(t))
 	for i, c := range t {
-		params[i], args = c.param(args)
+		sqlType, array := c.array()
+		args = append(args, array)
+		params[i] = "unnest($" + strconv.Itoa(len(args)) + "::" + sqlType + ")"
 	}
 	return "(SELECT " + strings.Join(params, ", ") + ")", args
 }
 
-// param appends the column to a statement's arguments, and returns the expression that yields its values.
-func (c column) param(args []any) (string, []any) {
+func (c column) array() (sqlType string, array any) {
 	switch {
 	case c.ints != nil:
-		return param(args, "bigint", c.ints)
+		return "bigint[]", c.ints
 	case c.texts != nil:
-		return param(args, "text", c.texts)
+		return "text[]", c.texts
 	case c.blobs != nil:
-		return param(args, "bytea", c.blobs)
+		return "bytea[]", c.blobs
 	}
-	return param(args, "boolean", c.bools)
-}
-
-func param[T any](args []any, sqlType string, values []T) (string, []any) {
-	placeholder := "$" + strconv.Itoa(len(args)+1) + "::" + sqlType
-	if len(values) == 1 {
-		return placeholder, append(args, values[0])
-	}
-	return "unnest(" + placeholder + "[])", append(args, values)
+	return "boolean[]", c.bools
 }
