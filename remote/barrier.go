@@ -52,9 +52,11 @@ func (b barrierProcess) AwaitPeer(ctx context.Context, timeout time.Duration, ad
 	})
 }
 
-// Probe waits for a round trip on a peer's lane for services. It gives up like AwaitDelivery.
+// Probe waits for a round trip on a peer's lane for services. It gives up like AwaitDelivery, and also if
+// another lane cannot connect, because the peer may need its messages to make progress.
 func (b barrierProcess) Probe(ctx context.Context, timeout time.Duration, address string) bool {
-	return awaitMarkers(ctx, timeout, b.peersAt(address), func(q *userQueue) bool { return q.l.index == serviceLane })
+	return !b.Stalled(timeout, address) &&
+		awaitMarkers(ctx, timeout, b.peersAt(address), func(q *userQueue) bool { return q.l.index == serviceLane })
 }
 
 // Stalled reports whether a wait for a peer would give up immediately.

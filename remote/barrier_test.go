@@ -1,7 +1,11 @@
 package remote
 
 import (
+	"context"
+	"errors"
+	"net"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -99,6 +103,42 @@ func TestBarrierGivesUp(t *testing.T) {
 		c.crash(crashed)
 		a.tell(crashed.pid("box/1"), "m")
 		a.wantBarrier("refused connection", 0, false)
+	})
+}
+
+// An expired certificate, or a lack of descriptors, spares the open connections. The peer may be waiting for a
+// reply on the lane that cannot connect, so its own reply would never come.
+func TestProbeFailsIfAnotherLaneCannotConnect(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		var refuse atomic.Bool
+		a := c.start("a:1", 1, func(cfg *Config) {
+			dial := cfg.Dial
+			cfg.Dial = func(ctx context.Context, address string) (net.Conn, error) {
+				if refuse.Load() {
+					return nil, errors.New("too many open files")
+				}
+				return dial(ctx, address)
+			}
+		})
+		b := c.start("b:1", 2)
+		probe := func() bool {
+			return barrierProcess{succession: a.r.succession}.Probe(a.t.Context(), barrierTimeout, "b:1")
+		}
+		a.tell(b.pid("$spread/service"), "gossip")
+		if !probe() {
+			t.Error("the probe of a healthy link failed")
+		}
+		refuse.Store(true)
+		a.tell(b.pid("$ask/1"), "reply")
+		time.Sleep(time.Second)
+		if probe() {
+			t.Error("the probe succeeded while the reply cannot be sent")
+		}
+		refuse.Store(false)
+		time.Sleep(5 * time.Second)
+		if !probe() {
+			t.Error("the probe failed after the lane could connect again")
+		}
 	})
 }
 
