@@ -47,8 +47,8 @@
 //
 // Unless the kind has sharding.PassivateAfter, sharding.AtMost or sharding.Remember, an entity is passivated after 15
 // minutes without a message. This default spares an entity with subscriptions, watches, children, a stash, or a timer
-// that cannot move. With any option, an entity that may have unsaved changes is not passivated, so one whose timer fires
-// in every interval keeps running.
+// that cannot move. With any option, an entity is not passivated while it may have unsaved changes, or a timer is due
+// within the interval.
 //
 // Context.Stop, or a supervisor's stop after an error, keeps the saved state and drops the timers.
 // [Delete] removes both. Deleting or purging the typed

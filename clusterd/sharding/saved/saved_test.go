@@ -144,6 +144,21 @@ func TestPassivation(t *testing.T) {
 	})
 }
 
+// Such an entity has no unsaved changes between a save and its next tick.
+func TestTickingEntityIsNotPassivatedAfterASave(t *testing.T) {
+	w := &world{opts: []sharding.Option{sharding.PassivateAfter(5 * time.Second)}}
+	w.run(t, 1, func() {
+		periods := []time.Duration{70 * time.Millisecond, 700 * time.Millisecond, 1900 * time.Millisecond, interval}
+		for _, period := range periods {
+			w.do(period.String(), "every", int(period))
+		}
+		time.Sleep(2 * time.Minute)
+		for _, period := range periods {
+			w.want("starts with a tick every "+period.String(), len(w.times("start", period.String())), 1)
+		}
+	})
+}
+
 func TestManyIdleEntitiesStopWithSlowStore(t *testing.T) {
 	const count = 200
 	w := &world{stores: 1, opts: []sharding.Option{sharding.PassivateAfter(5 * time.Second)}}

@@ -232,7 +232,8 @@ func (s *saver) abandon() {
 	}
 }
 
-// holdsUpPassivation reports whether stopping the entity might lose something. s may be nil.
+// holdsUpPassivation reports whether stopping the entity might lose something, or a timer would start it again
+// within an interval. s may be nil.
 func (s *saver) holdsUpPassivation() bool {
 	if s == nil {
 		return false
@@ -240,12 +241,12 @@ func (s *saver) holdsUpPassivation() bool {
 	if s.kind.unsaved.has(s) {
 		return true
 	}
-	if !s.kind.Saving.KeepLive {
-		return false
-	}
 	e := s.entity
-	_, _, complete := e.SaveTimers(s.obstacle, s.epoch)
-	return !complete || e.HasLiveParts() || e.hasSubscriptions()
+	timers, due, complete := e.SaveTimers(s.obstacle, s.epoch)
+	if timers != nil && time.Until(due) <= s.kind.Saving.Interval {
+		return true
+	}
+	return s.kind.Saving.KeepLive && (!complete || e.HasLiveParts() || e.hasSubscriptions())
 }
 
 var (
