@@ -495,8 +495,10 @@ func (n *Node) member(self member.Node) Member {
 }
 
 // View returns this node's current view of the cluster. Between a removal and the rejoin it returns
-// the last known view, which still includes this node; use [Node.Self] to detect the removal. The
-// caller may modify the Members slice, but not the slices within a member's Info, which are shared.
+// the last known view, which still includes this node; use [Node.Self] to detect the removal.
+// Messages follow a change before the view shows it, so an entity can reply just before its node is
+// listed as Up. The caller may modify the Members slice, but not the slices within a member's Info,
+// which are shared.
 func (n *Node) View() View {
 	s := n.hub.snapshot()
 	return View{

@@ -27,6 +27,7 @@ func routes(node *clusterd.Node) http.Handler {
 		fmt.Fprintf(w, "%s: %d, counted on %s\n", choice, n, sharding.Home(node, Polls.Name, id))
 	})
 	mux.HandleFunc("GET /greetings", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 		for _, m := range node.View().Members {
 			greeting, err := greet(r.Context(), node, m.Address)
 			if err != nil {
