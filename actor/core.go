@@ -194,6 +194,10 @@ func (c *core) queue() messageCounter {
 
 // The optional methods of a custom mailbox. A [mailbox.Box] has them all, and so has a mailbox that embeds one.
 type (
+	acquirer interface {
+		Acquire() bool
+		Release()
+	}
 	backPressurer   interface{ BackPressures() bool }
 	closableMailbox interface{ Close(each func(any)) }
 	discarder       interface{ Discard(void func(any) bool) }
@@ -201,6 +205,7 @@ type (
 )
 
 var _ interface {
+	acquirer
 	backPressurer
 	closableMailbox
 	discarder

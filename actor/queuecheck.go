@@ -73,11 +73,15 @@ func (s *System) beginChecks(skip *core, withAsks bool) (checks []*queueCheck) {
 
 // isAtRest spares most idle actors a check. Any goroutine may call it.
 func (c *core) isAtRest() bool {
-	if !c.hasDefaultMailbox() || !c.box.Acquire() {
+	box := acquirer(&c.box)
+	if !c.hasDefaultMailbox() {
+		box, _ = c.custom.Mailbox.(acquirer)
+	}
+	if box == nil || !box.Acquire() {
 		return false
 	}
-	defer c.box.Release()
-	return !c.stash.hasMessages() && (c.x == nil || c.x.pending.owedReplies() == 0)
+	defer box.Release()
+	return c.queue().UserMessageCount() == 0 && !c.stash.hasMessages() && (c.x == nil || c.x.pending.owedReplies() == 0)
 }
 
 // awaitChecks returns the checks that are open when ctx ends.
