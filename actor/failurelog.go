@@ -26,6 +26,8 @@ func (c *core) logFailure(f Fault) {
 	}
 	x.failureCounts[kind]++
 	switch n := x.failureCounts[kind]; {
+	case n == 1 && f.Message == nil:
+		c.logError("actor failed", f.Err, "remedy", "fix the start, callback or child that has failed, or restore what it needs, such as a store")
 	case n == 1:
 		c.logError("actor failed", f.Err, "message", kind.message,
 			"remedy", "fix the handler; to reject a request, call Context.Fail instead of returning an error")

@@ -59,6 +59,20 @@ func TestFirstPanicLogsItsStackAfterOtherFailures(t *testing.T) {
 	})
 }
 
+type failsToStart struct{}
+
+func (failsToStart) Started(*actor.Context[int]) error      { return errors.New("the database is down") }
+func (failsToStart) Receive(*actor.Context[int], int) error { return nil }
+
+func TestFailedStartHasItsOwnRemedy(t *testing.T) {
+	withLog(t, func(t *testing.T, sys *actor.System, lines func(string) int) {
+		spawnB(t, sys, "cart", func() actor.Behavior[int] { return failsToStart{} })
+		if wrong, right := lines("Context.Fail"), lines("restore what it needs"); wrong != 0 || right != 1 {
+			t.Errorf("got %d remedies for a handler and %d for a start, want 0 and 1", wrong, right)
+		}
+	})
+}
+
 func TestEveryRarePanicIsLogged(t *testing.T) {
 	withLog(t, func(t *testing.T, sys *actor.System, lines func(string) int) {
 		ref := spawn(t, sys, "cart", fragile)
