@@ -115,6 +115,9 @@ func (r *Remote) checkExposed(id string) error {
 		if r.exposure.has(bare) || r.sys.Exposed(bare) {
 			return nil
 		}
+		if strings.Contains(bare, "/$") {
+			return actor.ErrNoActor // an unnamed child of an earlier incarnation
+		}
 		return fmt.Errorf("%w: %s does not expose %.100q; add it to Expose on that node", actor.ErrNotExposed, r.self.Address, bare)
 	}
 	if strings.HasPrefix(id, "$") {

@@ -190,6 +190,9 @@ func TestExposureOfActors(t *testing.T) {
 		if err := ask(named.String()); !errors.Is(err, actor.ErrNotExposed) || !strings.Contains(fmt.Sprint(err), "add it to Expose") {
 			t.Errorf("asking a named actor: got %v, want not exposed, and how to", err)
 		}
+		if err := ask(named.String() + "/$1.earlier"); !errors.Is(err, actor.ErrNoActor) {
+			t.Errorf("asking an unnamed child of an earlier incarnation: got %v, want no such actor", err)
+		}
 		if err := ask(strings.Replace(named.String(), "secret", "nobody", 1)); !errors.Is(err, actor.ErrNotExposed) {
 			t.Errorf("asking a name that nobody has: got %v, want the same answer", err)
 		}
