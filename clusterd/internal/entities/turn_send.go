@@ -96,7 +96,7 @@ func (x *turnExecutor) startSend(a *activation) {
 		finish(typed.Failed(cmp.Or(unavailable, damaged)))
 	case x.reserveHandler(a):
 		r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, number: send.Number}, finish: finish}
-		if !method.IsBuiltIn() {
+		if method.MayCrash() {
 			r.inherited = x.run.inheritedSend(d.Shard, send)
 		}
 		if send.Number > a.packets[0].readAhead && len(t.Record.Maps) > 0 && typed.ReadsAhead(a.key.Kind) {

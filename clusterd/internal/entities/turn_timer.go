@@ -57,7 +57,7 @@ func (x *turnExecutor) startTimer(a *activation, timer *shardstate.Timer) {
 	}
 	t.Fired(timer.Name, method.Name)
 	r := &runningTurn{a: a, class: storedWork, source: turnSource{method: method, name: timer.Name}}
-	if !method.IsBuiltIn() {
+	if method.MayCrash() {
 		r.inherited = x.run.inheritedTimer(timer)
 	}
 	attempted := noteAdmission(x.run.delays, timerKey(a.key, timer.Name), r.inherited, delays.Wait{Method: method.Name, Patience: x.rt.host.turnTimeout})

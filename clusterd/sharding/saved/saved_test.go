@@ -120,6 +120,36 @@ func TestTimersContinueAfterAllNodesCrash(t *testing.T) {
 	})
 }
 
+// The store holds back work that may have caused repeated crashes, and a load would wait behind such a wake.
+func TestRepeatedCrashesDoNotDelayLoads(t *testing.T) {
+	w := &world{stores: 3}
+	w.run(t, 4, func() {
+		ids := []string{"a", "b", "c", "d", "e", "f"}
+		for _, id := range ids {
+			w.do(id, "every", int(time.Second))
+		}
+		time.Sleep(5 * time.Second)
+		for round := range 3 {
+			for i := 1; i <= 4; i++ {
+				w.Kill(i)
+			}
+			time.Sleep(5 * time.Second) // the wakes become overdue
+			absent := 2 + round%2       // so that its shard gets another primary
+			w.restartAll(4, absent)
+			w.Eventually("node 4 is healthy", func() bool { return w.Node(4).Healthy() == nil })
+			began := time.Now()
+			for _, id := range ids {
+				w.do(id, "get", 0)
+			}
+			if took := time.Since(began); took > 3*time.Second {
+				w.T.Errorf("after crash %d, the loads took %v", round+1, took)
+			}
+			w.Restart(absent)
+			time.Sleep(5 * time.Second)
+		}
+	})
+}
+
 func TestPassivation(t *testing.T) {
 	w := &world{opts: []sharding.Option{sharding.PassivateAfter(5 * time.Second)}}
 	w.run(t, 1, func() {

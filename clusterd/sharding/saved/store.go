@@ -9,6 +9,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/internal/entities/rawstate"
+	"github.com/pando-go/pando/clusterd/internal/entities/typed"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 )
 
@@ -21,7 +22,7 @@ const (
 	readMethod  = "saved.read"
 	claimMethod = "saved.claim"
 	writeMethod = "saved.write"
-	wakeMethod  = "saved.wake" // also the name of its timer
+	wakeMethod  = typed.WakeMethod // also the name of its timer
 )
 
 // A wake is repeated after a quarter of the time for which it has gone unanswered, within these bounds.

@@ -249,14 +249,16 @@ func (w *world) awaitHealthy() {
 	time.Sleep(3 * time.Second)
 }
 
-// restartAll waits until the first nodes have stopped, and starts them again.
-func (w *world) restartAll(nodes int) {
+// restartAll waits until the first nodes have stopped, and starts them again, with any exceptions.
+func (w *world) restartAll(nodes int, except ...int) {
 	var starts sync.WaitGroup
 	for i := 1; i <= nodes; i++ {
 		<-w.Node(i).Done()
 	}
 	for i := 1; i <= nodes; i++ {
-		starts.Go(func() { w.Restart(i) })
+		if !slices.Contains(except, i) {
+			starts.Go(func() { w.Restart(i) })
+		}
 		time.Sleep(time.Millisecond)
 	}
 	starts.Wait()

@@ -104,6 +104,12 @@ type Method struct {
 // IsBuiltIn reports whether the method is Pando's own. Declared names cannot contain '$'.
 func (m *Method) IsBuiltIn() bool { return strings.HasPrefix(m.Name, "$") }
 
+// WakeMethod is the timer with which package saved starts an in-memory entity.
+const WakeMethod = "saved.wake"
+
+// MayCrash reports whether the method has a handler of the program's, which may be what has crashed a process.
+func (m *Method) MayCrash() bool { return !m.IsBuiltIn() && m.Name != WakeMethod }
+
 // DependsOnProgram reports whether the program's code or settings decide what the method changes.
 func (m *Method) DependsOnProgram() bool {
 	return !m.IsBuiltIn() || m.Name == RewriteMethod || m.Name == ReindexMethod || m.Name == expireMethod
