@@ -113,7 +113,14 @@ groups:
     for: 5m
     labels: {severity: warning, code: memory_high}
     annotations:
-      summary: "A process is near its memory limit, where it refuses new entities and messages for slow receivers."
+      summary: "A process is near its memory limit."
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
+  - alert: PandoMemoryFull
+    expr: pando_problems{code="memory_full"} > 0
+    for: 1m
+    labels: {severity: critical, code: memory_full}
+    annotations:
+      summary: "A node refuses new entities, and messages for slow receivers, because its live heap is near its limit."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoDeadLetters
     expr: pando_problems{code="dead_letters"} > 0

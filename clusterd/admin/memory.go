@@ -32,8 +32,9 @@ const (
 // memoryFindings reports a node that is short of memory, with the likely causes.
 func memoryFindings(n *clusterd.Node, m adminapi.Memory) []health.Finding {
 	gauge := n.System().ServiceHandle().Memory()
-	texts := []string{fmt.Sprintf("its process uses %d of %d MB of memory", m.Used>>20, m.Limit>>20)}
+	condition, texts := health.MemoryHigh, []string{fmt.Sprintf("its process uses %d of %d MB of memory", m.Used>>20, m.Limit>>20)}
 	if gauge.Full() {
+		condition = health.MemoryFull
 		live, limit := gauge.Reading()
 		texts[0] = fmt.Sprintf("its live heap takes %d of %d MB, so it refuses new entities, and messages for receivers with a backlog", live>>20, limit>>20)
 	} else if !m.High() {
@@ -50,7 +51,7 @@ func memoryFindings(n *clusterd.Node, m adminapi.Memory) []health.Finding {
 		remedies = append(remedies, "stop unused entities of that kind with sharding.AtMost or sharding.PassivateAfter")
 	}
 	remedies = append(remedies, "give the node more memory, or add nodes")
-	return []health.Finding{{Condition: health.MemoryHigh, Text: strings.Join(texts, "; "), Remedy: strings.Join(remedies, "; or ")}}
+	return []health.Finding{{Condition: condition, Text: strings.Join(texts, "; "), Remedy: strings.Join(remedies, "; or ")}}
 }
 
 // slowestReceiver describes the actor or entity for which the most messages are known to wait, without its ID.

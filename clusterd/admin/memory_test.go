@@ -53,7 +53,7 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 				c.receiver(n, 0).Tell(0)
 				var text, remedy string
 				for _, p := range newMonitor(n).overview().Problems {
-					if p.Code == health.MemoryHigh.Code {
+					if p.Code == health.MemoryFull.Code && p.Urgent {
 						text, remedy = p.Text, p.Remedy
 					}
 				}
@@ -63,5 +63,28 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 				time.Sleep(time.Minute)
 			})
 		})
+	}
+}
+
+// Moved states are never refused, so they would push the other node past its limit.
+func TestNotSafeToStopWhileAnotherNodeIsFull(t *testing.T) {
+	full := adminapi.Report{Address: "full:1", Healthy: true, Findings: []adminapi.Problem{{Code: health.MemoryFull.Code}}}
+	high := adminapi.Report{Address: "high:1", Healthy: true, Findings: []adminapi.Problem{{Code: health.MemoryHigh.Code}}}
+	for name, c := range map[string]struct {
+		own   adminapi.Kind
+		other adminapi.Report
+		risky bool
+	}{
+		"in-memory entities":        {adminapi.Kind{Entities: 1}, full, true},
+		"no entities":               {adminapi.Kind{}, full, false},
+		"durable entities":          {adminapi.Kind{Entities: 1, Durable: true}, full, false},
+		"only this node is full":    {adminapi.Kind{Entities: 1}, adminapi.Report{Address: "other:1", Healthy: true}, false},
+		"the other refuses nothing": {adminapi.Kind{Entities: 1}, high, false},
+	} {
+		own := adminapi.Report{Address: "own:1", Healthy: true, Kinds: []adminapi.Kind{c.own}, Findings: full.Findings}
+		risks := membershipRisks(adminapi.Overview{Nodes: []adminapi.Report{own, c.other}}, own.Address)
+		if got := strings.Contains(fmt.Sprint(risks), "too little memory"); got != c.risky {
+			t.Errorf("%s: got the risks %q", name, risks)
+		}
 	}
 }

@@ -17,7 +17,7 @@ func safeToStopCommands() []command {
 	return []command{{
 		name: "safe-to-stop", args: "[ADDRESS]", maxArgs: 1,
 		about: "check that the cluster can do without a member (default: the queried node)",
-		details: "Exits with 0 if all other members are ready and hold an up-to-date majority of all replicas, and otherwise with 1. " +
+		details: "Exits with 0 if all other members are ready, are not out of memory, and hold an up-to-date majority of all replicas, and otherwise with 1. " +
 			"The check reserves nothing, so stop one node at a time.",
 		flags: []cli.Flag{&cli.DurationFlag{Name: "wait", Usage: "keep checking for up to this `duration`, such as 5m"}},
 		run:   safeToStop,

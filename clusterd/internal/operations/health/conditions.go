@@ -43,7 +43,8 @@ var (
 	CertificateExpiring = define("certificate_expiring", Warning, 15*time.Minute, "The certificate of a node, or of its CA, expires soon.")
 	CertificateExpired  = define("certificate_expired", Critical, 0, "The certificate of a node, or of its CA, has expired.")
 	ClockSkewed         = define("clock_skewed", Critical, time.Minute, "The clock of a node is far from the clocks of the other members.")
-	MemoryHigh          = define("memory_high", Warning, 5*time.Minute, "A process is near its memory limit, where it refuses new entities and messages for slow receivers.")
+	MemoryHigh          = define("memory_high", Warning, 5*time.Minute, "A process is near its memory limit.")
+	MemoryFull          = define("memory_full", Critical, time.Minute, "A node refuses new entities, and messages for slow receivers, because its live heap is near its limit.")
 )
 
 // Conditions of actors and entities.
