@@ -459,6 +459,32 @@ func TestManySubscribers(t *testing.T) {
 	})
 }
 
+// Subscriptions must not wait for the interval between the batches of other writes.
+func TestSubscribeTakesAtMostTwoRoundTrips(t *testing.T) {
+	const latency, callers, each = 100 * time.Microsecond, 8, 20
+	clustertest.Run(t, 2, hosts, func(k *clustertest.Kit) {
+		k.Settle()
+		k.Slow(1, 2, latency)
+		must(k, news.Subscribe(k.Node(1), listen(k, 1).ref)) // opens the connections
+		began := time.Now()
+		var all sync.WaitGroup
+		for range callers {
+			all.Go(func() {
+				for range each {
+					if err := news.Subscribe(k.Node(1), listen(k, 1).ref); err != nil {
+						k.T.Error(err)
+					}
+				}
+			})
+			time.Sleep(latency / 3)
+		}
+		all.Wait()
+		if took, limit := time.Since(began), (each+1)*4*latency; took > limit {
+			k.T.Errorf("the subscriptions took %v, want at most %v", took, limit)
+		}
+	})
+}
+
 // reader is an entity that subscribes wherever it runs.
 type reader struct {
 	id    string

@@ -52,6 +52,7 @@ type waitTree interface {
 	Set(id uint64, w *wait) (*wait, bool)
 	Delete(id uint64) (*wait, bool)
 	Len() int
+	Min() (id uint64, w *wait, ok bool)
 	Scan(yield func(id uint64, w *wait) bool)
 	Values() []*wait
 }
@@ -128,6 +129,14 @@ func (p *push) addWait(w *wait) {
 	}
 	p.due = earliest(p.due, w.resendAt)
 	p.waits.Set(w.id, w)
+}
+
+// hurryOwned makes the next batch due if the oldest wait is for an owned row that has not been sent. Subscriptions are
+// thus paced by their round trips, and those that arrive during one share the next batch.
+func (p *push) hurryOwned() {
+	if _, w, ok := p.waits.Min(); ok && w.entry.Owned && w.batch == 0 {
+		p.nextBatchAt = atOnce
+	}
 }
 
 func (p *push) removeWait(w *wait) {
@@ -306,12 +315,10 @@ func (m *Machine) AwaitWrite(now time.Time, id uint64, table, key string, level 
 	if m.join.ready {
 		m.push.add(e) // its batch may already have been sent, without this wait
 	}
-	if e.Owned && m.push.waits.Len() == 0 { // a loop of subscriptions is paced by its round trips
-		m.push.nextBatchAt = atOnce
-	}
 	w := &wait{id: id, entry: e, level: level, resendAt: now.Add(resendAfter), acks: map[uint64]bool{}}
 	m.push.addWait(w)
 	m.maybeComplete(w)
+	m.push.hurryOwned()
 }
 
 // Fetch reads a key from enough members, this one included, and merges their values. It then emits
@@ -374,6 +381,7 @@ func (m *Machine) completeWaits() {
 	for _, w := range m.push.waits.Values() {
 		m.maybeComplete(w)
 	}
+	m.push.hurryOwned()
 }
 
 // maybeComplete emits [LevelReached] and removes a wait if it has reached its level.
