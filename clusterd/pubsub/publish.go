@@ -59,10 +59,13 @@ func (h *mediator) targets(name string) (all recipients, groups []string) {
 	if t == nil {
 		return all, nil
 	}
+	if t.groups[""] != nil {
+		if all = *t.recipients(name); len(t.groups) == 1 { // the usual case, in which the loop would only cost time
+			return all, nil
+		}
+	}
 	for group := range t.groups {
-		if group == "" {
-			all = *t.recipients(name)
-		} else {
+		if group != "" {
 			groups = append(groups, group)
 		}
 	}

@@ -21,37 +21,73 @@ func SizeOf(m any) int64 {
 		return slot + int64(len(m))
 	}
 	v := reflect.ValueOf(m)
-	if !v.IsValid() || !infoOf(v.Type()).plain {
+	if !v.IsValid() {
+		return unknown
+	}
+	layout := layoutOf(v.Type())
+	if layout == nil {
 		return unknown // it may refer to memory that other goroutines change
 	}
-	s := sizer{bytes: slot + int64(v.Type().Size()), steps: 1 << 16}
-	s.addReferenced(v)
+	s := sizer{bytes: slot + layout.size, steps: 1 << 16}
+	s.addReferenced(v, layout)
 	return s.bytes
 }
 
-// typeInfo is what SizeOf needs to know of a type.
-type typeInfo struct {
-	plain  bool  // its values are nothing but what JSON would encode
-	fields []int // the fields of a struct that JSON encodes
+// layout is what SizeOf needs to know of a type.
+type layout struct {
+	size      int64
+	flat      bool    // its values refer to nothing that JSON encodes
+	key, elem *layout // nil unless the kind has them
+	fields    []field // those of a struct that are not flat
 }
 
-// typeInfos caches infoOf by reflect.Type.
-var typeInfos sync.Map
+type field struct {
+	index int
+	*layout
+}
 
-func infoOf(t reflect.Type) *typeInfo {
-	if info, ok := typeInfos.Load(t); ok {
-		return info.(*typeInfo)
+// layouts caches layoutOf by reflect.Type.
+var layouts sync.Map
+
+// layoutOf returns nil unless the values of t are nothing but what JSON would encode.
+func layoutOf(t reflect.Type) *layout {
+	if l, ok := layouts.Load(t); ok {
+		return l.(*layout)
 	}
-	info := &typeInfo{plain: plainjson.CheckType(t, true) == nil}
-	if t.Kind() == reflect.Struct {
+	var l *layout
+	if plainjson.CheckType(t, true) == nil {
+		l = newLayout(t, map[reflect.Type]*layout{})
+	}
+	layouts.Store(t, l)
+	return l
+}
+
+// newLayout looks in begun first, because a type may refer to itself.
+func newLayout(t reflect.Type, begun map[reflect.Type]*layout) *layout {
+	if l := begun[t]; l != nil {
+		return l
+	}
+	l := &layout{size: int64(t.Size())}
+	begun[t] = l
+	switch t.Kind() {
+	case reflect.String:
+	case reflect.Pointer, reflect.Slice, reflect.Array:
+		l.elem = newLayout(t.Elem(), begun)
+	case reflect.Map:
+		l.key, l.elem = newLayout(t.Key(), begun), newLayout(t.Elem(), begun)
+	case reflect.Struct:
 		for f := range t.Fields() {
 			if (f.IsExported() || f.Anonymous) && f.Tag.Get("json") != "-" {
-				info.fields = append(info.fields, f.Index[0])
+				if of := newLayout(f.Type, begun); !of.flat {
+					l.fields = append(l.fields, field{f.Index[0], of})
+				}
 			}
 		}
+		l.flat = l.fields == nil
+	default:
+		l.flat = true
 	}
-	typeInfos.Store(t, info)
-	return info
+	return l
 }
 
 // sizer adds up the memory of a value.
@@ -61,34 +97,34 @@ type sizer struct {
 }
 
 // addReferenced adds the memory that v refers to.
-func (s *sizer) addReferenced(v reflect.Value) {
+func (s *sizer) addReferenced(v reflect.Value, l *layout) {
 	if s.steps--; s.steps < 0 {
 		return
 	}
-	switch t := v.Type(); t.Kind() {
+	switch v.Kind() {
 	case reflect.String:
 		s.bytes += int64(v.Len())
 	case reflect.Pointer:
 		if !v.IsNil() {
-			s.bytes += int64(t.Elem().Size())
-			s.addReferenced(v.Elem())
+			s.bytes += l.elem.size
+			s.addReferenced(v.Elem(), l.elem)
 		}
 	case reflect.Slice:
-		s.bytes += int64(v.Len()) * int64(t.Elem().Size())
+		s.bytes += int64(v.Len()) * l.elem.size
 		fallthrough
 	case reflect.Array:
-		for i := 0; i < v.Len() && s.steps > 0 && t.Elem().Kind() > reflect.Complex128; i++ { // numbers refer to nothing
-			s.addReferenced(v.Index(i))
+		for i := 0; i < v.Len() && s.steps > 0 && !l.elem.flat; i++ {
+			s.addReferenced(v.Index(i), l.elem)
 		}
 	case reflect.Map:
-		s.bytes += int64(v.Len()) * int64(t.Key().Size()+t.Elem().Size())
+		s.bytes += int64(v.Len()) * (l.key.size + l.elem.size)
 		for entry := v.MapRange(); s.steps > 0 && entry.Next(); { // order: it is an estimate
-			s.addReferenced(entry.Key())
-			s.addReferenced(entry.Value())
+			s.addReferenced(entry.Key(), l.key)
+			s.addReferenced(entry.Value(), l.elem)
 		}
 	case reflect.Struct:
-		for _, i := range infoOf(t).fields {
-			s.addReferenced(v.Field(i))
+		for _, f := range l.fields {
+			s.addReferenced(v.Field(f.index), f.layout)
 		}
 	}
 }
