@@ -9,7 +9,6 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
-	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -72,39 +71,32 @@ func (t *Tokens) startOpening(kind string, rt *route) {
 	ctx := t.waits.Load().ctx
 	go func() {
 		defer rt.closed.opening.Store(false) // further slots may be getting this route during the scan
-		set, closed := new(slotset.Set), map[uint16]*route{}
-		for slot := range uint16(slots.Count) {
-			if rt.table.routes[slot].Load() == rt {
-				set.Add(slot)
-				closed[slot] = rt
-			}
-		}
-		t.open(ctx, kind, closed, func() { t.awaitArrival(ctx, kind, set, rt) })
+		set := rt.table.group(slotset.All()).at(rt)
+		t.open(ctx, kind, slotsBy[*route]{rt: set}, func() { t.awaitArrival(ctx, kind, set, rt) })
 	}()
 }
 
 // closedRoutes returns the routes of those slots that can be opened.
-func (t *Tokens) closedRoutes(kind string, set *slotset.Set) map[uint16]*route {
-	closed := map[uint16]*route{}
-	for slot := range set.Slots() {
-		if rt := t.table.lookup(key{kind, slot}); rt.isClosed() && !t.awaitsToken(rt) {
-			closed[slot] = rt
-		}
-	}
+func (t *Tokens) closedRoutes(kind string, set *slotset.Set) slotsBy[*route] {
+	closed := t.table.find(kind).group(set)
+	maps.DeleteFunc(closed, func(rt *route, _ *slotset.Set) bool { return !rt.isClosed() || t.awaitsToken(rt) })
 	return closed
 }
 
 // open opens the closed routes of slots, and releases their messages. It first waits until this node's messages
 // on the previous routes have reached the new home, and until arrival returns.
-func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route, arrival func()) {
-	set := slotset.SetOf(slices.Collect(maps.Keys(closed))...)
+func (t *Tokens) open(ctx context.Context, kind string, closed slotsBy[*route], arrival func()) {
+	set := new(slotset.Set)
+	for _, some := range closed { // order: a union
+		set.Union(some)
+	}
 	var waits sync.WaitGroup
 	waits.Go(arrival)
 	t.awaitSenders(ctx, kind, set)
-	oldHomes := slotsByNode{}
-	for slot, rt := range closed { // order: sets
+	oldHomes := slotsBy[member.Node]{}
+	for rt, some := range closed { // order: sets
 		if previous := rt.closed.previous; previous != nil && previous.used.Load() {
-			oldHomes.add(previous.to, slot)
+			oldHomes.at(previous.to).Union(some)
 		}
 	}
 	oldHomes.each(func(home member.Node, moved *slotset.Set) {
@@ -115,8 +107,10 @@ func (t *Tokens) open(ctx context.Context, kind string, closed map[uint16]*route
 	if waits.Wait(); ctx.Err() != nil {
 		return
 	}
-	for slot, rt := range closed { // order: slots do not matter to each other
-		rt.table.routes[slot].CompareAndSwap(rt, rt.closed.opened)
+	for rt, some := range closed { // order: slots do not matter to each other
+		for slot := range some.Slots() {
+			rt.table.routes[slot].CompareAndSwap(rt, rt.closed.opened)
+		}
 	}
 	for _, s := range t.pendingSlots(kind, set) {
 		s.shard.Lock()
@@ -145,9 +139,9 @@ func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slotset.Set
 
 // awaitFormerHomes waits until this node has what the senders of hand-offs held for the slots.
 func (t *Tokens) awaitFormerHomes(ctx context.Context, kind string, set *slotset.Set) {
-	homes := slotsByNode{}
-	for slot, rt := range t.closedRoutes(kind, set) { // order: sets
-		homes.add(rt.closed.from, slot)
+	homes := slotsBy[member.Node]{}
+	for rt, some := range t.closedRoutes(kind, set) { // order: sets
+		homes.at(rt.closed.from).Union(some)
 	}
 	homes.each(func(home member.Node, moved *slotset.Set) { t.ask(ctx, home, forwardedID, t.describe(kind, moved)) })
 }
@@ -190,21 +184,22 @@ func (t *Tokens) awaitSendersBriefly(ctx context.Context, kind string, set *slot
 	return t.awaitSenders(ctx, kind, set)
 }
 
-// slotsByNode groups slots, so that each node gets one request.
-type slotsByNode map[member.Node]*slotset.Set
+// slotsBy groups slots by their route, or by a node so that each node gets one request.
+type slotsBy[K comparable] map[K]*slotset.Set
 
-func (m slotsByNode) add(n member.Node, slot uint16) {
-	if m[n] == nil {
-		m[n] = new(slotset.Set)
+// at returns the slots of a key, to which the caller may add.
+func (m slotsBy[K]) at(k K) *slotset.Set {
+	if m[k] == nil {
+		m[k] = new(slotset.Set)
 	}
-	m[n].Add(slot)
+	return m[k]
 }
 
-// each calls f for all nodes concurrently, and waits for the calls.
-func (m slotsByNode) each(f func(member.Node, *slotset.Set)) {
+// each calls f for all keys concurrently, and waits for the calls.
+func (m slotsBy[K]) each(f func(K, *slotset.Set)) {
 	var calls sync.WaitGroup
-	for n, set := range m { // order: concurrent
-		calls.Go(func() { f(n, set) })
+	for k, set := range m { // order: concurrent
+		calls.Go(func() { f(k, set) })
 	}
 	calls.Wait()
 }

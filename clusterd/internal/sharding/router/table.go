@@ -106,6 +106,27 @@ func (k *kindTable) replace(s *slotset.Set, next func(*route) *route) {
 	}
 }
 
+// group returns the current routes of those slots that have one. k may be nil.
+func (k *kindTable) group(s *slotset.Set) slotsBy[*route] {
+	routes := slotsBy[*route]{}
+	if k == nil {
+		return routes
+	}
+	var last *route
+	var set *slotset.Set
+	for slot := range s.Slots() {
+		rt := k.routes[slot].Load()
+		if rt == nil {
+			continue
+		}
+		if rt != last { // neighbors mostly share a route
+			last, set = rt, routes.at(rt)
+		}
+		set.Add(slot)
+	}
+	return routes
+}
+
 // forKind returns the routes of a kind, made if needed.
 func (t *table) forKind(kind string) *kindTable {
 	kinds := *t.kinds.Load()
