@@ -2,13 +2,13 @@ package router
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 
 	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/slotset"
+	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -71,32 +71,32 @@ func (t *Tokens) startOpening(kind string, rt *route) {
 	ctx := t.waits.Load().ctx
 	go func() {
 		defer rt.closed.opening.Store(false) // further slots may be getting this route during the scan
-		set := rt.table.group(slotset.All()).at(rt)
-		t.open(ctx, kind, slotsBy[*route]{rt: set}, func() { t.awaitArrival(ctx, kind, set, rt) })
+		var closed routeSpans
+		for slot := range uint16(slots.Count) {
+			if rt.table.routes[slot].Load() == rt {
+				closed = closed.with(slot, rt)
+			}
+		}
+		t.open(ctx, kind, closed, func() { t.awaitArrival(ctx, kind, closed.slots(), rt) })
 	}()
 }
 
 // closedRoutes returns the routes of those slots that can be opened.
-func (t *Tokens) closedRoutes(kind string, set *slotset.Set) slotsBy[*route] {
-	closed := t.table.find(kind).group(set)
-	maps.DeleteFunc(closed, func(rt *route, _ *slotset.Set) bool { return !rt.isClosed() || t.awaitsToken(rt) })
-	return closed
+func (t *Tokens) closedRoutes(kind string, set *slotset.Set) routeSpans {
+	return slices.DeleteFunc(t.table.spans(kind, set), func(s routeSpan) bool { return !s.isClosed() || t.awaitsToken(s.route) })
 }
 
 // open opens the closed routes of slots, and releases their messages. It first waits until this node's messages
 // on the previous routes have reached the new home, and until arrival returns.
-func (t *Tokens) open(ctx context.Context, kind string, closed slotsBy[*route], arrival func()) {
-	set := new(slotset.Set)
-	for _, some := range closed { // order: a union
-		set.Union(some)
-	}
+func (t *Tokens) open(ctx context.Context, kind string, closed routeSpans, arrival func()) {
+	set := closed.slots()
 	var waits sync.WaitGroup
 	waits.Go(arrival)
 	t.awaitSenders(ctx, kind, set)
-	oldHomes := slotsBy[member.Node]{}
-	for rt, some := range closed { // order: sets
-		if previous := rt.closed.previous; previous != nil && previous.used.Load() {
-			oldHomes.at(previous.to).Union(some)
+	oldHomes := slotsByNode{}
+	for _, s := range closed {
+		if previous := s.closed.previous; previous != nil && previous.used.Load() {
+			oldHomes.add(previous.to, s)
 		}
 	}
 	oldHomes.each(func(home member.Node, moved *slotset.Set) {
@@ -107,9 +107,9 @@ func (t *Tokens) open(ctx context.Context, kind string, closed slotsBy[*route], 
 	if waits.Wait(); ctx.Err() != nil {
 		return
 	}
-	for rt, some := range closed { // order: slots do not matter to each other
-		for slot := range some.Slots() {
-			rt.table.routes[slot].CompareAndSwap(rt, rt.closed.opened)
+	for _, s := range closed {
+		for slot := s.first; slot <= s.last; slot++ {
+			s.table.routes[slot].CompareAndSwap(s.route, s.closed.opened)
 		}
 	}
 	for _, s := range t.pendingSlots(kind, set) {
@@ -139,9 +139,9 @@ func (t *Tokens) awaitArrival(ctx context.Context, kind string, set *slotset.Set
 
 // awaitFormerHomes waits until this node has what the senders of hand-offs held for the slots.
 func (t *Tokens) awaitFormerHomes(ctx context.Context, kind string, set *slotset.Set) {
-	homes := slotsBy[member.Node]{}
-	for rt, some := range t.closedRoutes(kind, set) { // order: sets
-		homes.at(rt.closed.from).Union(some)
+	homes := slotsByNode{}
+	for _, s := range t.closedRoutes(kind, set) {
+		homes.add(s.closed.from, s)
 	}
 	homes.each(func(home member.Node, moved *slotset.Set) { t.ask(ctx, home, forwardedID, t.describe(kind, moved)) })
 }
@@ -184,22 +184,21 @@ func (t *Tokens) awaitSendersBriefly(ctx context.Context, kind string, set *slot
 	return t.awaitSenders(ctx, kind, set)
 }
 
-// slotsBy groups slots by their route, or by a node so that each node gets one request.
-type slotsBy[K comparable] map[K]*slotset.Set
+// slotsByNode groups slots, so that each node gets one request.
+type slotsByNode map[member.Node]*slotset.Set
 
-// at returns the slots of a key, to which the caller may add.
-func (m slotsBy[K]) at(k K) *slotset.Set {
-	if m[k] == nil {
-		m[k] = new(slotset.Set)
+func (m slotsByNode) add(n member.Node, s routeSpan) {
+	if m[n] == nil {
+		m[n] = new(slotset.Set)
 	}
-	return m[k]
+	m[n].AddRange(s.first, s.last)
 }
 
-// each calls f for all keys concurrently, and waits for the calls.
-func (m slotsBy[K]) each(f func(K, *slotset.Set)) {
+// each calls f for all nodes concurrently, and waits for the calls.
+func (m slotsByNode) each(f func(member.Node, *slotset.Set)) {
 	var calls sync.WaitGroup
-	for k, set := range m { // order: concurrent
-		calls.Go(func() { f(k, set) })
+	for n, set := range m { // order: concurrent
+		calls.Go(func() { f(n, set) })
 	}
 	calls.Wait()
 }

@@ -33,14 +33,8 @@ func (requestProcess) SuppressDeadLetter() {}
 // describe returns this node's routes to slots.
 func (t *Tokens) describe(kind string, set *slotset.Set) placement.Correction {
 	routes := placement.Correction{Kind: kind}
-	table := t.table.find(kind)
-	if table == nil {
-		return routes
-	}
-	for slot := range set.Slots() {
-		if rt := table.routes[slot].Load(); rt != nil && rt.to.Address != "" {
-			routes.Current = placement.AppendSpan(routes.Current, placement.Span{First: slot, Last: slot, Node: rt.to, Epoch: placement.Epoch(rt.epoch)})
-		}
+	for _, s := range t.table.spans(kind, set).withHome() {
+		routes.Current = placement.AppendSpan(routes.Current, placement.Span{First: s.first, Last: s.last, Node: s.to, Epoch: placement.Epoch(s.epoch)})
 	}
 	return routes
 }
@@ -95,11 +89,9 @@ func (t *Tokens) handleForwarded(ctx context.Context, routes placement.Correctio
 	set := slotsOf(routes)
 	pollEach(ctx, slices.Collect(set.Slots()), func(slot uint16) bool { return t.stateOf(key{routes.Kind, slot}) != inTransit })
 	t.awaitQueues(ctx, pendingQueuesOf(t.pendingSlots(routes.Kind, set)), (*queue).forwardsSince)
-	homes := slotsBy[member.Node]{}
-	for rt, some := range t.table.find(routes.Kind).group(set) { // order: sets
-		if rt.to.Address != "" {
-			homes.at(rt.to).Union(some)
-		}
+	homes := slotsByNode{}
+	for _, s := range t.table.spans(routes.Kind, set).withHome() {
+		homes.add(s.to, s)
 	}
 	homes.each(func(home member.Node, _ *slotset.Set) { _ = barrier.Flush(ctx, t.sys, home.Address) })
 }

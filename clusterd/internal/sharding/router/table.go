@@ -106,27 +106,6 @@ func (k *kindTable) replace(s *slotset.Set, next func(*route) *route) {
 	}
 }
 
-// group returns the current routes of those slots that have one. k may be nil.
-func (k *kindTable) group(s *slotset.Set) slotsBy[*route] {
-	routes := slotsBy[*route]{}
-	if k == nil {
-		return routes
-	}
-	var last *route
-	var set *slotset.Set
-	for slot := range s.Slots() {
-		rt := k.routes[slot].Load()
-		if rt == nil {
-			continue
-		}
-		if rt != last { // neighbors mostly share a route
-			last, set = rt, routes.at(rt)
-		}
-		set.Add(slot)
-	}
-	return routes
-}
-
 // forKind returns the routes of a kind, made if needed.
 func (t *table) forKind(kind string) *kindTable {
 	kinds := *t.kinds.Load()
@@ -148,4 +127,49 @@ func (t *table) retainKinds(kinds []string) {
 		return !found && kind != groupPrefix
 	})
 	t.kinds.Store(&left)
+}
+
+// spans returns the routes of those slots that have one.
+func (t *table) spans(kind string, set *slotset.Set) (list routeSpans) {
+	k := t.find(kind)
+	if k == nil {
+		return nil
+	}
+	for slot := range set.Slots() {
+		if rt := k.routes[slot].Load(); rt != nil {
+			list = list.with(slot, rt)
+		}
+	}
+	return list
+}
+
+// routeSpan is a range of slots that have the same route, as neighbors mostly do.
+type routeSpan struct {
+	*route
+	first, last uint16
+}
+
+// routeSpans is in the order of the slots.
+type routeSpans []routeSpan
+
+// with appends a slot.
+func (l routeSpans) with(slot uint16, rt *route) routeSpans {
+	if n := len(l) - 1; n >= 0 && l[n].route == rt && l[n].last+1 == slot {
+		l[n].last = slot
+		return l
+	}
+	return append(l, routeSpan{rt, slot, slot})
+}
+
+// withHome removes the routes whose node is unknown.
+func (l routeSpans) withHome() routeSpans {
+	return slices.DeleteFunc(l, func(s routeSpan) bool { return s.to.Address == "" })
+}
+
+func (l routeSpans) slots() *slotset.Set {
+	set := new(slotset.Set)
+	for _, s := range l {
+		set.AddRange(s.first, s.last)
+	}
+	return set
 }
