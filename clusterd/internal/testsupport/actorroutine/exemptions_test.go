@@ -1,10 +1,13 @@
 package actorroutine
 
 import (
+	"context"
+	"errors"
 	"slices"
 	"strings"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd"
 )
 
 // exemptions are the events of an operation after which a message may be lost or late: a node fails or stops
@@ -15,8 +18,9 @@ type exemptions struct {
 	overload    bool     // queues grow, which excuses only warnings
 	left        []string // the players and addresses of the nodes that have left
 
-	overworked []string // the player, entities and clients of a node that leaves with more work than it has time for
-	timedOut   bool     // that leave has returned an error
+	overworked  []string // the player, entities and clients of a node that leaves with more work than it has time for
+	timedOut    bool     // that leave has returned an error
+	interrupted bool     // its deadline has also ended it, which skips the remaining hooks
 
 	failedNode *actor.System // paused or crashed
 	crash      bool
@@ -54,7 +58,14 @@ func (a *audit) excuseLeave(err error) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.exempt.timedOut = len(a.exempt.overworked) > 0 && strings.Contains(err.Error(), "may be lost")
+	a.exempt.interrupted = a.exempt.timedOut && errors.Is(err, context.DeadlineExceeded)
 	return a.exempt.timedOut
+}
+
+func (a *audit) excusesSkippedHook(phase clusterd.Phase) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.exempt.interrupted && phase == clusterd.AfterLeave
 }
 
 func (a *audit) expectCrash(node *actor.System, names []string) {

@@ -68,7 +68,9 @@ func delayHook(phase clusterd.Phase) func(*routine, int) func() {
 			select {
 			case <-called:
 			default:
-				r.T.Errorf("node %d has skipped its hook for the phase %q", leaver, phase)
+				if !r.audit.excusesSkippedHook(phase) {
+					r.T.Errorf("node %d has skipped its hook for the phase %q", leaver, phase)
+				}
 			}
 		}
 	}
