@@ -162,6 +162,7 @@ func TestMapWakesWatchersAndServesGuards(t *testing.T) {
 		m.must(<-seen)
 		m.must(m.put("ban", 1))
 		m.want(m.put("y", 1), rejected, "")
+		advance(0) // until the entity is idle, it keeps the items that it has read
 		m.set(func() { m.db.loadErr = errBroken })
 		m.want(m.put("y", 1), retryable, "broken")
 	})
