@@ -3,6 +3,7 @@ package pubsub
 import (
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/pando-go/pando/actor"
 )
@@ -15,6 +16,8 @@ const (
 	minBacklog = 8
 	// batchBytes is the precision of a backlog.
 	batchBytes = 256 << 10
+	// minSampled is the number of subscribers from which a [sampler] saves more than it costs.
+	minSampled = 16
 )
 
 var errSlowSubscriber = fmt.Errorf("%w: %d MiB of publications are waiting for the subscriber", actor.ErrMailboxFull, maxBacklogBytes>>20)
@@ -37,7 +40,7 @@ type batch struct {
 
 // admit counts a publication, or returns false if the subscriber is too far behind. b may be nil.
 func (b *backlog) admit(p *payload) bool {
-	if b == nil || b.mailboxLen == nil {
+	if p.unchecked || b == nil || b.mailboxLen == nil {
 		return true
 	}
 	waiting := b.mailboxLen()
@@ -46,19 +49,27 @@ func (b *backlog) admit(p *payload) bool {
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if p.earlier.count > 0 {
+		b.record(p.earlier)
+	}
 	b.forgetHandled(waiting)
 	if waiting < minBacklog {
 		return true
 	}
 	if b.total.bytes >= maxBacklogBytes {
+		p.refused = true
 		return false
 	}
+	b.record(batch{1, p.size})
+	return true
+}
+
+func (b *backlog) record(run batch) {
 	if n := len(b.batches); n == 0 || b.batches[n-1].bytes >= batchBytes {
 		b.batches = append(b.batches, batch{})
 	}
-	b.batches[len(b.batches)-1].add(1, p.size)
-	b.total.add(1, p.size)
-	return true
+	b.batches[len(b.batches)-1].add(run.count, run.bytes)
+	b.total.add(run.count, run.bytes)
 }
 
 // forgetHandled drops the batches that are older than the last waiting publications.
@@ -70,3 +81,32 @@ func (b *backlog) forgetHandled(waiting int) {
 }
 
 func (b *batch) add(count int, bytes int64) { b.count, b.bytes = b.count+count, b.bytes+bytes }
+
+// sampler selects the broadcasts at which the backlogs of a topic's subscribers are checked: one per batch, and
+// all of them while a subscriber is too far behind. A check takes about as long as the delivery itself. It is
+// safe for concurrent use.
+type sampler struct {
+	refusing atomic.Bool // the last check has refused a publication
+
+	mu        sync.Mutex
+	unchecked batch
+}
+
+// begin either marks a publication as unchecked, or lets it account for the earlier ones that were.
+func (s *sampler) begin(p *payload) {
+	size := p.measure()
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if p.unchecked = s.unchecked.bytes+size < batchBytes && !s.refusing.Load(); p.unchecked {
+		s.unchecked.add(1, size)
+	} else {
+		p.earlier, s.unchecked = s.unchecked, batch{}
+	}
+}
+
+// end is called once all subscribers have been offered the publication.
+func (s *sampler) end(p *payload) {
+	if !p.unchecked {
+		s.refusing.Store(p.refused)
+	}
+}

@@ -40,6 +40,10 @@ type payload struct {
 	size    int64          // in bytes; 0 until it is needed
 	decoder topics.Decoder // the one that made decoded; nil if there is nothing to share
 	decoded any
+
+	unchecked bool  // it bypasses the backlogs; see [sampler]
+	earlier   batch // the publications that have bypassed them since the last check
+	refused   bool  // by a backlog
 }
 
 // measure returns the size of the message.

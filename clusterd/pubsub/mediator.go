@@ -93,7 +93,8 @@ type group struct {
 	remote map[string]int             // by the address of another node: how many it has
 	cached atomic.Pointer[recipients] // nil = not known since the last change
 
-	locals map[string]local // by id
+	locals  map[string]local // by id
+	sampler sampler          // of the broadcasts
 }
 
 // local is a subscription on this node.
@@ -107,6 +108,7 @@ type recipients struct {
 	local, nodes []*pa.PID
 	locals       []local // parallel to local
 	mark         mark
+	sampler      *sampler
 }
 
 // recipients returns the cached targets of a broadcast. Callers hold the mediator's lock, for reading at least.
@@ -115,7 +117,7 @@ func (t *topic) recipients(name string) *recipients {
 	if a := g.cached.Load(); a != nil {
 		return a
 	}
-	a := &recipients{local: g.local.Values(), locals: make([]local, g.local.Len()), mark: max(t.mark, 1)} // zero would skip nothing
+	a := &recipients{local: g.local.Values(), locals: make([]local, g.local.Len()), sampler: &g.sampler, mark: max(t.mark, 1)} // zero would skip nothing
 	for i, who := range a.local {
 		a.locals[i] = g.locals[who.Id]
 	}

@@ -157,6 +157,10 @@ func (h *mediator) deliver(name string, d delivery) {
 		here = *t.recipients(name)
 	}
 	h.mu.RUnlock()
+	if len(here.local) >= minSampled {
+		here.sampler.begin(&p)
+		defer here.sampler.end(&p)
+	}
 	for i, who := range here.local {
 		h.tell(who, here.locals[i], name, &p)
 	}

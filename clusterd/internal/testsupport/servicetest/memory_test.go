@@ -115,9 +115,15 @@ func TestMemoryLimitAcceptsMovedStatesAndMailboxes(t *testing.T) {
 func TestSlowSubscriberStaysWithinTheStatedLimit(t *testing.T) {
 	const published, size, fitting = 2000, 100 << 10, 128 << 20 / (100 << 10)
 	for name, c := range map[string]struct {
-		from int
-		opts []pubsub.Option
-	}{"same node": {1, nil}, "other node": {2, nil}, "group": {1, []pubsub.Option{pubsub.InGroup("g")}}} {
+		from, others int
+		opts         []pubsub.Option
+	}{
+		"same node":                 {from: 1},
+		"other node":                {from: 2},
+		"group":                     {from: 1, opts: []pubsub.Option{pubsub.InGroup("g")}},
+		"among many":                {from: 1, others: 20},
+		"among many, on other node": {from: 2, others: 20},
+	} {
 		t.Run(name, func(t *testing.T) {
 			clustertest.Run(t, 2, hostClickers, func(k *clustertest.Kit) {
 				topic, image, resume := pubsub.NewTopic[[]byte]("images"), []byte(strings.Repeat("x", size)), make(chan struct{})
@@ -142,6 +148,9 @@ func TestSlowSubscriberStaysWithinTheStatedLimit(t *testing.T) {
 					time.Sleep(time.Second)
 				}
 				slow, fast := subscribe(resume, c.opts...), subscribe(nil)
+				for range c.others {
+					subscribe(nil)
+				}
 				time.Sleep(time.Second)
 				publish(published)
 				close(resume)
