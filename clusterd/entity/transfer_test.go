@@ -141,6 +141,7 @@ func TestDamagedSenderLeavesTransferToAnotherReplica(t *testing.T) {
 	beforeTransfer(t, func(c *diskCluster) {
 		c.corrupt(1)
 		c.Restart(3)
+		c.lead(3) // the plan names node 3, which cannot take over before another node has sent it the rows
 		c.Eventually("the damage is reported", func() bool { return strings.Contains(c.finding(1, health.StoreDamaged), "checksum") })
 		c.wantTransferred()
 	})

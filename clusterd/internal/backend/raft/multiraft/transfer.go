@@ -206,5 +206,8 @@ func (g *group) canLead(id uint64) bool {
 	if mem.peer.reluctant && !g.needsLastResort() || g.mayHandBack(mem) {
 		return false
 	}
+	if mem.match < g.storage.lastUnavailable() { // however few entries it lacks, this node may be unable to send its snapshot
+		return false
+	}
 	return g.caughtUp(id, g.transferTimeout(id)) && g.m.now.Sub(mem.lastAckAt) < 3*g.m.cfg.Timing.Heartbeat
 }
