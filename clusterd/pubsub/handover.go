@@ -121,7 +121,7 @@ func (h *mediator) takeOver(o *outlet, former *pa.PID) {
 	}
 	if o.group == "" {
 		o.from.Store(int64(from))
-		o.setRow(from.String()) // for members that join later
+		o.setRow(from.String()) // for members that have missed the closing row
 		o.passHeld()
 	}
 }
@@ -169,6 +169,7 @@ func (h *mediator) release(o *outlet) mark {
 	<-o.ready
 	h.handOvers.members.await()
 	until := h.marks.issue(&o.until)
+	h.tables.RaiseMark(int64(until)) // a node that joins may find this row gone, and no mark in the next one yet
 	o.setRow(closingPrefix + until.String())
 	h.confirm(o.key(), degradedWait)
 	h.handOvers.members.await()

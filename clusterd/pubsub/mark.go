@@ -14,8 +14,9 @@ import (
 // Unix nanoseconds, and above all marks that its node has seen. Zero means no mark.
 //
 // The row of a subscription may hold a mark. Each broadcast carries the highest mark that its publisher has
-// seen in the topic. A subscription receives only the broadcasts from its own mark on, so a subscriber that
-// continues on another node gets nothing twice. A closing subscription receives only those below its mark.
+// seen in the topic, or was given when it joined. A subscription receives only the broadcasts from its own mark
+// on, so a subscriber that continues on another node gets nothing twice. A closing subscription receives only
+// those below its mark.
 type mark int64
 
 // closingPrefix precedes the mark in the row of a closing subscription; see [mediator.release].

@@ -270,16 +270,23 @@ func (h *mediator) applyRow(t *topic, s subscription, who *pa.PID, row *gossipst
 	} else {
 		t.removeRoutee(s)
 	}
-	if s.group == "" && m > t.mark {
-		h.marks.observe(m)
-		t.mark = m
-		t.groups[""].cached.Store(nil)
+	if s.group == "" {
+		h.raiseMark(t, m)
 	}
 	switch highest := h.closing[s.topic]; {
 	case closing && s.group == "" && (highest == nil || m > parseMark(highest.Value)):
 		h.closing[s.topic] = row
 	case row == nil && highest != nil && highest.Key == s.key():
 		delete(h.closing, s.topic)
+	}
+}
+
+// raiseMark makes the later broadcasts of a topic carry at least a mark. Callers hold the lock.
+func (h *mediator) raiseMark(t *topic, m mark) {
+	if g := t.groups[""]; g != nil && m > t.mark {
+		h.marks.observe(m)
+		t.mark = m
+		g.cached.Store(nil)
 	}
 }
 

@@ -56,6 +56,7 @@ type binding struct {
 // open subscribes an outlet. If former is not nil, it takes over from that one. Otherwise it receives nothing
 // that was published earlier, if resumed is set. Callers hold subscribeMu.
 func (h *mediator) open(o *outlet, name string, former *pa.PID, resumed bool) error {
+	h.pending.hadOutlet.Store(true)
 	o.mediator, o.ready = h, make(chan struct{})
 	o.self = pa.NewPID(h.sys.Address(), outletPrefix+name)
 	o.ref = actor.RefOf[any](h.sys, o.self).String()

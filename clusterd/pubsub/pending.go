@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/node/barrier"
@@ -20,6 +21,7 @@ var errNoSubscriptions = errors.New("pubsub: this node has not copied the subscr
 // pending buffers a joining node's publications until it knows the subscribers on other nodes.
 type pending struct {
 	releasedFor atomic.Uint64 // the latest UID that publishes directly; written under mu
+	hadOutlet   atomic.Bool   // this node has opened one
 
 	mu       sync.Mutex
 	list     []publication
@@ -31,7 +33,7 @@ type publication struct {
 	topic   string
 	message any
 	served  []string // the groups with a member on this node
-	maxMark mark     // subscriptions with a higher mark are skipped
+	at      time.Time
 }
 
 // joining reports whether publications have to be buffered.
@@ -61,7 +63,12 @@ func (h *mediator) publishJoining(p publication, groups []string, local dispatch
 }
 
 // Loaded implements tables.LoadObserver.
-func (h *mediator) Loaded(uid uint64, complete bool) {
+func (h *mediator) Loaded(uid uint64, complete bool, highest int64) {
+	h.mu.Lock()
+	for _, t := range h.topics { // order: each by itself
+		h.raiseMark(t, mark(highest))
+	}
+	h.mu.Unlock()
 	h.pending.release(uid, func(p publication) {
 		h.forward(p)
 		if !complete {
@@ -109,8 +116,13 @@ func (q *pending) release(uid uint64, f func(publication)) {
 // forward sends a publication to the other nodes and the remaining groups.
 func (h *mediator) forward(p publication) {
 	all, groups := h.targets(p.topic)
+	if h.pending.hadOutlet.Load() {
+		// A client may have received this message or a later one here, and resumed elsewhere since. This node
+		// knew no marks then, so only the clocks can tell which came first.
+		all.mark = min(all.mark, mark(p.at.UnixNano())-1)
+	}
 	for _, node := range all.nodes {
-		h.sys.Proto().Root.Send(broadcastPID(node.Address, p.topic, min(all.mark, p.maxMark)), p.message)
+		h.sys.Proto().Root.Send(broadcastPID(node.Address, p.topic, all.mark), p.message)
 	}
 	h.sendToGroups(slices.DeleteFunc(groups, func(g string) bool { return slices.Contains(p.served, g) }), p.topic, p.message, h.fanOut.post)
 }

@@ -34,9 +34,7 @@ func (h *mediator) publish(name string, m any, local dispatch) {
 	all, groups := h.targets(name)
 	p := publication{topic: name, message: m}
 	if joining {
-		// A client may receive this message or a later one here, and resume elsewhere before this one is
-		// forwarded. This node knows no marks yet, so only the clocks can tell which came first.
-		p.maxMark = mark(time.Now().UnixNano()) - 1
+		p.at = time.Now() // before a subscriber can have it
 	}
 	if len(all.local) > 0 {
 		local(name, delivery{message: m, mark: all.mark})

@@ -31,6 +31,7 @@ type Packet struct {
 	Time        int64                  `protobuf:"fixed64,4,opt,name=time,proto3" json:"time,omitempty"`                                   // the sender's clock, below all its later writes; 0 = it has no tables yet
 	Purged      int64                  `protobuf:"fixed64,5,opt,name=purged,proto3" json:"purged,omitempty"`                               // the sender has purged tombstones up to this time
 	OwnedPurged int64                  `protobuf:"fixed64,13,opt,name=owned_purged,json=ownedPurged,proto3" json:"owned_purged,omitempty"` // and those of owned rows up to this time, if it is later
+	Mark        int64                  `protobuf:"fixed64,14,opt,name=mark,proto3" json:"mark,omitempty"`                                  // the highest mark of a subscription's hand-over that the sender knows
 	// Types that are valid to be assigned to Body:
 	//
 	//	*Packet_Push
@@ -112,6 +113,13 @@ func (x *Packet) GetPurged() int64 {
 func (x *Packet) GetOwnedPurged() int64 {
 	if x != nil {
 		return x.OwnedPurged
+	}
+	return 0
+}
+
+func (x *Packet) GetMark() int64 {
+	if x != nil {
+		return x.Mark
 	}
 	return 0
 }
@@ -1268,14 +1276,15 @@ var File_pando_spread_spread_proto protoreflect.FileDescriptor
 
 const file_pando_spread_spread_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\x95\x03\n" +
+	"\x19pando/spread/spread.proto\x12\x0fpando.spread.v1\"\xa9\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x06R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x06R\x02to\x12\x12\n" +
 	"\x04view\x18\x03 \x01(\x04R\x04view\x12\x12\n" +
 	"\x04time\x18\x04 \x01(\x10R\x04time\x12\x16\n" +
 	"\x06purged\x18\x05 \x01(\x10R\x06purged\x12!\n" +
-	"\fowned_purged\x18\r \x01(\x10R\vownedPurged\x12+\n" +
+	"\fowned_purged\x18\r \x01(\x10R\vownedPurged\x12\x12\n" +
+	"\x04mark\x18\x0e \x01(\x10R\x04mark\x12+\n" +
 	"\x04push\x18\a \x01(\v2\x15.pando.spread.v1.PushH\x00R\x04push\x121\n" +
 	"\x06report\x18\b \x01(\v2\x17.pando.spread.v1.ReportH\x00R\x06report\x12+\n" +
 	"\x04pull\x18\t \x01(\v2\x15.pando.spread.v1.PullH\x00R\x04pull\x12;\n" +

@@ -15,6 +15,7 @@ const stallTimeout = time.Minute
 type loading struct {
 	incarnation atomic.Uint64 // see Incarnation
 	loadedFor   atomic.Uint64 // the latest UID that has stopped waiting
+	mark        atomic.Int64  // see RaiseMark
 	observer    LoadObserver  // nil = none; fixed once the node has started
 
 	// The goroutine owns these.
@@ -30,14 +31,22 @@ type copyProgress struct {
 // LoadObserver holds work back until the node has the tables. It is called without their lock.
 type LoadObserver interface {
 	// Loaded is called once per incarnation, before the node is ready. complete is false if copying
-	// has stalled.
-	Loaded(uid uint64, complete bool)
+	// has stalled. mark is the highest that has reached the node; see [Tables.RaiseMark].
+	Loaded(uid uint64, complete bool, mark int64)
 	// Stopped is called when the node stops.
 	Stopped()
 }
 
 // ObserveLoading sets the only observer. A service calls it during Install.
 func (t *Tables) ObserveLoading(o LoadObserver) { t.observer = o }
+
+// RaiseMark raises a number that accompanies all later packets. It thus reaches every node that receives a later
+// write, or copies the tables from such a node, even after that row has been deleted.
+func (t *Tables) RaiseMark(mark int64) {
+	for old := t.mark.Load(); old < mark && !t.mark.CompareAndSwap(old, mark); {
+		old = t.mark.Load()
+	}
+}
 
 // Incarnation returns this node's UID in the latest view, or its first UID before any view. Unlike
 // the node's own UID, it does not change while a removed node looks for its cluster.
@@ -75,7 +84,7 @@ func (t *Tables) checkLoaded() {
 			"remedy", "check the links to the other members; the node is unhealthy until the copy succeeds")
 	}
 	if t.observer != nil {
-		t.observer.Loaded(progress.uid, complete)
+		t.observer.Loaded(progress.uid, complete, t.mark.Load())
 	}
 	t.loadedFor.Store(progress.uid)
 	t.Node.ServiceHandle().Poke(serviceName)

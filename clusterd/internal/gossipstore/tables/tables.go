@@ -347,6 +347,7 @@ func (t *Tables) turn() (wait time.Duration, keepRunning bool) {
 		case func(time.Time, *gossipstore.Machine):
 			t.do(in)
 		case *spreadpb.Packet:
+			t.RaiseMark(in.Mark)
 			t.do(func(now time.Time, m *gossipstore.Machine) { err = m.Receive(now, in) })
 		}
 		if err != nil {
@@ -381,6 +382,7 @@ func (t *Tables) send() time.Duration {
 			"remedy", "write the lost values again if you need them")
 	}
 	for _, p := range packets {
+		p.Message.Mark = t.mark.Load()
 		t.Send(p.Peer.Address, p.Message)
 	}
 	if wake.IsZero() {
