@@ -32,6 +32,6 @@
 //
 // Unlike kill -9, Kill stops the node's actors, so their stop hooks run. They may handle more
 // messages before they stop, and Kill waits up to five seconds for a busy actor, but nothing that
-// they send leaves the node. A frozen node pauses between messages, so a running handler finishes.
-// Log output from protoactor itself is not shown.
+// they send or log leaves the node. A frozen node pauses between messages, so a running handler
+// finishes. Log output from protoactor itself is not shown.
 package clustertest

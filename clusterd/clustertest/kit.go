@@ -127,6 +127,7 @@ func (k *Kit) configure(i int, cfg clusterd.Config) clusterd.Config {
 	cfg.Plaintext = true // the network is this process
 	n.address = cfg.Listen
 	n.killed, n.gate = make(chan struct{}), &harness.Gate{}
+	cfg.Logger = slog.New(untilKilled{cfg.Logger.Handler(), n.killed})
 	n.down.Store(false)
 	pool := mailbox.NewPool(0, 0)
 	k.T.Cleanup(pool.Close) // not before: it waits for handlers, which the test may hold

@@ -2,7 +2,9 @@ package clustertest_test
 
 import (
 	"errors"
+	"log/slog"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +45,19 @@ func TestKillAndRestart(t *testing.T) {
 			t.Errorf("UID after a restart: got %x, want more than %x", after, before)
 		}
 	})
+}
+
+func TestKilledNodeLogsNothing(t *testing.T) {
+	log := newJournal()
+	clustertest.Run(t, 1, func(int) clusterd.Config { return clusterd.Config{Logger: slog.New(log)} }, func(k *clustertest.Kit) {
+		logger := k.Node(1).System().Log().With("key", 1)
+		logger.Error("before")
+		k.Kill(1)
+		logger.Error("after")
+	})
+	if got := strings.Join(log.lines, "\n"); !strings.Contains(got, "before") || strings.Contains(got, "after") {
+		t.Errorf("got the log %q, want only the line from before the kill", got)
+	}
 }
 
 func TestSplitAndHeal(t *testing.T) {
