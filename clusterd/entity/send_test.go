@@ -2,6 +2,8 @@ package entity_test
 
 import (
 	"fmt"
+	"log/slog"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -152,4 +154,21 @@ func TestOnlyCommittedTurnsPublish(t *testing.T) {
 		}
 		equal(k, "published", fmt.Sprint(entitytest.Published(k, news)), "[turn]")
 	})
+}
+
+func TestRefusedSendIsLoggedOnlyIfItStaysDelayed(t *testing.T) {
+	older := entity.NewCommand[string](entity.Define[account]("account"), "note").Handle(addNote)
+	for refusedFor, want := range map[time.Duration]bool{30 * time.Second: false, 5 * time.Minute: true} {
+		var log strings.Builder
+		onShard(t, func(s *shard) {
+			stall[*durablepb.Delivery](s, 1)
+			s.do("ada", func(c *turn) { add.Send(c, "bob", 5) })
+			s.logTo = slog.NewTextHandler(&log, nil)
+			s.restart(0, older)
+			advance(refusedFor)
+		})
+		if got := regexp.MustCompile(`send is delayed.*no such handler.*remedy=`).MatchString(log.String()); got != want {
+			t.Errorf("after %v, got the log %q; want a warning: %t", refusedFor, &log, want)
+		}
+	}
 }

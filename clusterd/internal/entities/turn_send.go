@@ -146,7 +146,10 @@ func (x *turnExecutor) concludeSend(a *activation, t *typed.Turn, d *durablepb.D
 	}
 	switch outcome.Status {
 	case durablepb.Outcome_REFUSED:
-		x.rt.log.Warn("send is delayed", "kind", typed.DeclaredName(a.key.Kind), "id", a.key.ID, "error", outcome.Text)
+		if min(x.rt.ageOf(send.Since), time.Since(x.run.began)) >= outbox.DelayedAfter { // brief refusals are part of a deploy
+			x.rt.log.Warn("send is delayed", "kind", typed.DeclaredName(a.key.Kind), "id", a.key.ID, "error", outcome.Text,
+				"remedy", "remove the cause, and the send arrives by itself; pandoctl stuck lists the delayed work")
+		}
 		return outcome
 	case durablepb.Outcome_FAILED:
 		x.logFailure(a.key, send.Type, "send", outcome)
