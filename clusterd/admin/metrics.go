@@ -156,7 +156,7 @@ func (c collector) entities(to metricSink) {
 	counter(to, "entity_messages_expired", "Entity messages that expired in a buffer.", s.Expired)
 	d, _ := durable.StatusOf(c.node) // zero without durable entities
 	counter(to, "entity_asks_dropped", "Asks that were skipped because their timeout had passed.", s.DroppedAsks+d.DroppedAsks)
-	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full.", s.Refused+d.Refused)
+	counter(to, "entity_messages_refused", "Messages that were refused because the queue of an entity or shard was full, or the node was near its memory limit.", s.Refused+d.Refused)
 	counter(to, "slots_moved", "Slots that this node has handed off.", s.Moved)
 	counter(to, "entities_passivated", "Idle entities that were stopped.", s.Passivated)
 }

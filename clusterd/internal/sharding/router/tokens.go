@@ -199,8 +199,10 @@ func (t *Tokens) refuse(to target, msg any, reason error) {
 		return
 	}
 	switch reason {
-	case errMaxQueue:
-		t.kinds[to.kind].refused.Add(1)
+	case errMaxQueue, errNoMemoryToQueue, errNoMemoryToStart:
+		if k := t.kinds[to.kind]; k != nil { // a proxy also has queues
+			k.refused.Add(1)
+		}
 	case ErrBadID:
 		reason = errInvalidName
 	}

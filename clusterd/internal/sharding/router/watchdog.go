@@ -129,7 +129,7 @@ func (t *Tokens) logShedLoad() {
 		if shed := t.Shed(kind); shed != t.watchdog.shed[kind] {
 			t.watchdog.shed[kind] = shed
 			t.log.Warn("overloaded entities drop or refuse messages", "kind", kind,
-				"remedy", "find them with pandoctl hot")
+				"remedy", "find them with pandoctl hot; pandoctl status shows whether the node is near its memory limit")
 		}
 	}
 }

@@ -49,7 +49,8 @@ func askClicker(k *clustertest.Kit, from int, id string) (int, error) {
 func TestMemoryLimitRefusesNewAndBackloggedEntities(t *testing.T) {
 	for from, name := range map[int]string{1: "same node", 2: "other node"} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 2, hostClickers, func(k *clustertest.Kit) {
+			var log warnings
+			clustertest.Run(t, 2, log.nodes(sharding.Host(clickers)), func(k *clustertest.Kit) {
 				ids, gauge := clickersOn(k, 1, 3), k.Node(1).System().ServiceHandle().Memory()
 				slow, healthy, unused, elsewhere := ids[0], ids[1], ids[2], clickersOn(k, 2, 1)[0]
 				expect := func(id string, want int, wantErr error) {
@@ -75,6 +76,9 @@ func TestMemoryLimitRefusesNewAndBackloggedEntities(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				if got := k.Node(1).System().DeadLetters().MailboxFull; got != 3 {
 					k.T.Errorf("got %d dead letters, want 3", got)
+				}
+				if lines := log.with("refuse messages"); len(lines) != 1 {
+					k.T.Errorf("got the warnings %q, want one", lines)
 				}
 				expect(slow, 1001, nil)
 				gauge.Set(50, 100)
