@@ -63,13 +63,20 @@ func (m *Machine) recordRecoveryVote(from member.Node, a Answer) {
 	old, ok := s.probes[a.Stamp]
 	switch {
 	case !ok || from.Address != old.Address || from.UID <= old.UID:
-	case a.State != None:
+	case a.State != None && !m.namesSurvivor(a):
 		delete(s.votes, old)
 		// A vote that was given before may still arrive.
 		maps.DeleteFunc(s.probes, func(question Stamp, n member.Node) bool { return n == old && question <= a.Stamp })
 	case a.Stamp > s.votes[old]:
 		s.votes[old] = a.Stamp
 	}
+}
+
+// namesSurvivor reports whether a restarted process withholds its vote only because a survivor can act. If that
+// lasts longer than any lease while the cluster changes its strategy, the survivor has only the strategy under
+// which the survivors are a quorum. No node then has only the other one, so none can continue without them.
+func (m *Machine) namesSurvivor(a Answer) bool {
+	return m.standing.PartialQuorum && a.State == Heard && m.hasMember(a.Node) && m.now.Sub(m.recovery.since) > 2*m.cfg.Found
 }
 
 // detectReplacement emits Replaced if a later incarnation answers at a member's own address.

@@ -58,3 +58,28 @@ func TestLeaderWithoutAQuorumDuringARoll(t *testing.T) {
 		k.Settle()
 	})
 }
+
+// Only the non-voting node has a quorum, so no other leader can take over. Its lease suggests to the restarted
+// voter that the cluster needs no recovery.
+func TestNoVoterHasAQuorumDuringARoll(t *testing.T) {
+	for _, voters := range []int{2, 3} {
+		for _, absence := range []time.Duration{time.Second, 3 * engine.Fast().GiveUp} {
+			worker := voters + 1
+			cfg := quietly(func(i int, c *clusterd.Config) {
+				if c.Timing, c.NonVoting = engine.Fast(), i == worker; i < voters {
+					c.NextDowning = downing.DownAll{}
+				}
+			})
+			clustertest.Run(t, worker, cfg, func(k *clustertest.Kit) {
+				k.Settle()
+				survivor := k.Node(worker).Self().Node
+				k.Kill(voters)
+				time.Sleep(absence)
+				k.Restart(voters)
+				if k.Settle(); k.Node(worker).Self().Node != survivor {
+					k.T.Errorf("with %d voters, an absence of %v has cost the non-voting node its membership", voters, absence)
+				}
+			})
+		}
+	}
+}

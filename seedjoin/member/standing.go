@@ -32,4 +32,7 @@ type Standing struct {
 	// Replaced is the sorted list of voters that new processes have replaced. It is set only if
 	// their absence alone keeps this leader from a quorum, and is usually nil.
 	Replaced []Node
+	// PartialQuorum reports whether the cluster is changing its strategy, and the voters other than
+	// Replaced are a quorum under one of the two.
+	PartialQuorum bool
 }

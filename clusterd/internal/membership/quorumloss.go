@@ -56,6 +56,12 @@ func (e *Engine) replacedVoters() []member.Node {
 	return list
 }
 
+// hasPartialQuorum computes [Standing.PartialQuorum].
+func (e *Engine) hasPartialQuorum() bool {
+	gone := e.succession.replaced
+	return len(gone) > 0 && downing.MayAct(e.cfg.Downing, e.views.Decided.Members, func(n member.Node) bool { return !slices.Contains(gone, n) })
+}
+
 // justHeard reports whether n was just heard. Where a new process took over the address of one that
 // lives, that one goes on sending heartbeats.
 func (e *Engine) justHeard(n member.Node) bool { return e.detector.JustHeard(e.peers.Link(n)) }

@@ -19,18 +19,19 @@ func nonMemberStanding() Standing {
 
 func (e *Engine) computeStanding() Standing {
 	return Standing{
-		Identity:     e.id,
-		View:         e.views.Decided.Number,
-		Lease:        e.lease.Holds(),
-		Leaving:      e.ownRecord().Own.Leaving || e.views.Decided.Shutdown,
-		Steward:      slices.Contains(e.reachability.monitors, e.self),
-		OtherSteward: e.otherMonitor(),
-		Change:       e.peers.Changes(),
-		Members:      addressesInUse{e},
-		Voters:       voters{e},
-		Finalized:    e.views.Decided.Finalized(),
-		Protocol:     e.views.Decided.Protocol(),
-		Replaced:     e.succession.replaced,
+		Identity:      e.id,
+		View:          e.views.Decided.Number,
+		Lease:         e.lease.Holds(),
+		Leaving:       e.ownRecord().Own.Leaving || e.views.Decided.Shutdown,
+		Steward:       slices.Contains(e.reachability.monitors, e.self),
+		OtherSteward:  e.otherMonitor(),
+		Change:        e.peers.Changes(),
+		Members:       addressesInUse{e},
+		Voters:        voters{e},
+		Finalized:     e.views.Decided.Finalized(),
+		Protocol:      e.views.Decided.Protocol(),
+		Replaced:      e.succession.replaced,
+		PartialQuorum: e.hasPartialQuorum(),
 	}
 }
 

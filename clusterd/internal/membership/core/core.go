@@ -272,7 +272,7 @@ func sameStanding(a, b *seedjoin.Standing) bool {
 	return a.Identity == b.Identity && a.View == b.View && a.Lease == b.Lease && a.Leaving == b.Leaving &&
 		a.Steward == b.Steward && a.OtherSteward == b.OtherSteward && a.Change == b.Change &&
 		a.Finalized == b.Finalized && a.Protocol == b.Protocol &&
-		slices.Equal(a.Replaced, b.Replaced)
+		slices.Equal(a.Replaced, b.Replaced) && a.PartialQuorum == b.PartialQuorum
 }
 
 // drainJoin handles the machine's output, and reports whether that may have changed the engine. A
