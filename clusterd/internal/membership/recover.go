@@ -54,6 +54,12 @@ func (e *Engine) survivorView() *memberstate.View {
 		}
 		v.Removed = append(v.Removed, memberstate.Tombstone{Node: m.Node, View: v.Number, Cause: max(member.CauseDown, e.roster().RemovalCause(m.Node))})
 	}
+	for _, m := range e.views.Acked.Members { // a survivor may know that view as decided, and these members as Up
+		if former.At(m.Address) == nil {
+			v.Removed = slices.DeleteFunc(v.Removed, func(t memberstate.Tombstone) bool { return t.Address == m.Address })
+			v.Removed = append(v.Removed, memberstate.Tombstone{Node: m.Node, View: v.Number, Cause: member.CauseDown})
+		}
+	}
 	slices.SortFunc(v.Removed, func(a, b memberstate.Tombstone) int { return a.Node.Compare(b.Node) })
 	return &v
 }
