@@ -264,3 +264,23 @@ func TestQuickReturnKeepsReplicas(t *testing.T) {
 		settled(k, 3, 1, 2, 3)
 	})
 }
+
+// A node forgets the routes when it is removed. Its shards of two replicas have had no primary since, so it learns
+// of them only after an election.
+func TestLeaveRightAfterARejoin(t *testing.T) {
+	clustertest.Run(t, 3, func(int) clusterd.Config {
+		host := durable.Host(durable.Config{Shards: 32, Replicas: 2, InMemory: true}, Counter)
+		return clusterd.Config{Timing: engine.Fast(), Services: []clusterd.Service{host}}
+	}, func(k *clustertest.Kit) {
+		settled(k, 2, 1, 2, 3)
+		bumps(k, 1, 100, 1)
+		removed := k.Node(3).Self().UID
+		k.Freeze(3)
+		k.SettleAmong(1, 2)
+		time.Sleep(5 * time.Second)
+		k.Thaw(3)
+		k.Eventually("node 3 is back", func() bool { return k.Node(3).Self().UID != removed && k.Node(3).MayAct() })
+		leave(k, 3)
+		bumps(k, 1, 100, 2)
+	})
+}
