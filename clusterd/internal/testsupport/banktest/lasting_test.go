@@ -48,6 +48,12 @@ func (s *scenario) lastingFault() {
 		s.must(s.insist(func(ctx context.Context) error { return s.cards.Issue(ctx, s.Node(1)) }))
 	}
 	s.awaitRest(s.allBut())
+	s.Eventually("all replicas have caught up", func() bool { // a failed write is retried up to 2 s after its fault
+		return !slices.ContainsFunc(s.allBut(), func(i int) bool {
+			status, err := durable.StatusOf(s.Node(i))
+			return err != nil || len(status.Behind) > 0
+		})
+	})
 	for i := range s.systems { // a reply from each shard corrects what the caller has learned from a wrong clock
 		s.must(s.insist(func(ctx context.Context) error { return s.cards.List(ctx, s.caller(i)) }))
 	}
