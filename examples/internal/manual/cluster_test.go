@@ -197,26 +197,23 @@ func (w *walk) start(args ...string) {
 	w.nodes[address].Says(patience, up)
 }
 
-// curl expects the response to be the first lines of want, and returns the others. It repeats a GET,
-// because a move may be under way.
+// curl expects the response to be the first lines of want, and returns the others. It repeats a GET, because a
+// move may be under way. Before a POST, it waits until the node has learned where the poll is.
 func (w *walk) curl(args, want []string) (rest []string) {
 	w.t.Helper()
-	method, within := http.MethodGet, patience
+	method, within, url := http.MethodGet, patience, "http://"+args[len(args)-1]
 	if args[0] == "-X" {
 		method, within = args[1], 0
+		_, home, _ := strings.Cut(want[0], ",")
+		proctest.Eventually(w.t, patience, func() error {
+			if got, err := w.request(http.MethodGet, url); err != nil || !strings.HasSuffix(got[0], home) {
+				return fmt.Errorf("GET %s: got %q and error %v, want it to end with %q", url, got, err, home)
+			}
+			return nil
+		})
 	}
 	proctest.Eventually(w.t, within, func() error {
-		request, err := http.NewRequestWithContext(w.t.Context(), method, "http://"+args[len(args)-1], nil)
-		if err != nil {
-			return err
-		}
-		response, err := http.DefaultClient.Do(request)
-		if err != nil {
-			return err
-		}
-		defer response.Body.Close()
-		body, err := io.ReadAll(response.Body)
-		got := strings.Split(strings.TrimSpace(string(body)), "\n")
+		got, err := w.request(method, url)
 		if err != nil || len(got) > len(want) || !slices.Equal(got, want[:len(got)]) {
 			return fmt.Errorf("curl %v: got %q and error %v, want the start of %q", args, got, err, want)
 		}
@@ -224,6 +221,21 @@ func (w *walk) curl(args, want []string) (rest []string) {
 		return nil
 	})
 	return rest
+}
+
+// request returns the lines of a response.
+func (w *walk) request(method, url string) ([]string, error) {
+	request, err := http.NewRequestWithContext(w.t.Context(), method, url, nil)
+	if err != nil {
+		return nil, err
+	}
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return nil, err
+	}
+	defer response.Body.Close()
+	body, err := io.ReadAll(response.Body)
+	return strings.Split(strings.TrimSpace(string(body)), "\n"), err
 }
 
 // prints waits until the numbered nodes have printed the lines of the next block, since a node was last stopped.
