@@ -274,15 +274,21 @@ func (s *shape) holders(r durable.Row) []int {
 
 // shardService returns the most that a majority of a shard's voters can do, with a possible primary among them.
 func (o *outage) shardService(r durable.Row) service {
-	// The absent primary may have proposed to remove a surplus voter. Its successor commits that, and cannot
-	// announce it if the remaining voters lack a majority. See "Moving a replica" in multiraft/protocol.md.
-	removed := 0
-	if o.absent != 0 && r.Primary == o.Address(o.absent) && r.Voters > o.cfg.Replicas {
+	// The absent primary may have proposed to remove a surplus voter, or to promote a replica whose disk has
+	// failed since. Nobody can announce that change if the next voters lack a majority. See "Moving a replica"
+	// in multiraft/protocol.md.
+	holders, removed, added := o.holders(r), 0, 0
+	failedNewcomer := func(i int) bool { return o.diskService(i) == servesNothing && !slices.Contains(holders, i) }
+	switch {
+	case o.absent == 0 || r.Primary != o.Address(o.absent):
+	case r.Voters > o.cfg.Replicas:
 		removed = 1
+	case r.Filling > 0 && slices.ContainsFunc(o.nodes(isHost), failedNewcomer):
+		added = 1
 	}
 	for _, level := range []service{servesAll, servesDeletions} {
-		able := slices.DeleteFunc(o.holders(r), func(i int) bool { return o.diskService(i) < level })
-		if len(able)-removed > (r.Voters-removed)/2 && slices.ContainsFunc(able, func(i int) bool { return mayServe(o.roles[i]) }) {
+		able := slices.DeleteFunc(slices.Clone(holders), func(i int) bool { return o.diskService(i) < level })
+		if len(able)-removed > (r.Voters-removed+added)/2 && slices.ContainsFunc(able, func(i int) bool { return mayServe(o.roles[i]) }) {
 			return level
 		}
 	}
