@@ -59,6 +59,24 @@ func TestLeaderWithoutAQuorumDuringARoll(t *testing.T) {
 	})
 }
 
+// The others keep their quorum without the leader, so they would not follow it to a new branch.
+func TestLeaderStartsNoRecoveryBesideAQuorumDuringARoll(t *testing.T) {
+	cfg := quietly(func(i int, c *clusterd.Config) {
+		if c.Timing, c.ReportIslands = engine.Fast(), true; i == 1 {
+			c.NextDowning = downing.DownAll{}
+		}
+	})
+	clustertest.Run(t, 5, cfg, func(k *clustertest.Kit) {
+		k.Settle()
+		k.Kill(3)
+		k.Restart(3)
+		k.Settle()
+		if branch := k.Node(1).View().Branch; branch != 0 {
+			k.T.Errorf("node 1 is in branch %d, want 0", branch)
+		}
+	})
+}
+
 // Only the non-voting node has a quorum, so no other leader can take over. Its lease suggests to the restarted
 // voter that the cluster needs no recovery.
 func TestNoVoterHasAQuorumDuringARoll(t *testing.T) {

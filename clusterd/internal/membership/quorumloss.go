@@ -49,6 +49,9 @@ func (e *Engine) replacedVoters() []member.Node {
 	if len(list) == 0 || e.cfg.Downing.Quorum(v.Members, func(n member.Node) bool { return !slices.Contains(list, n) }) {
 		return nil
 	}
+	if e.lease.Holds() && e.mayActWithout(list) {
+		return nil // the lease is from a voter with one strategy, which would not follow; see downSelfWithoutQuorum
+	}
 	newcomer := func(n member.Node) bool { return !v.Votes(n) && e.roster().RemovalCause(n) != member.CauseReplaced }
 	if downing.MayAct(e.cfg.Downing, e.views.Acked.Members, newcomer) {
 		return nil
@@ -56,9 +59,8 @@ func (e *Engine) replacedVoters() []member.Node {
 	return list
 }
 
-// hasPartialQuorum computes [Standing.PartialQuorum].
-func (e *Engine) hasPartialQuorum() bool {
-	gone := e.succession.replaced
+// mayActWithout reports whether some voters are gone, and the others are a quorum under at least one strategy.
+func (e *Engine) mayActWithout(gone []member.Node) bool {
 	return len(gone) > 0 && downing.MayAct(e.cfg.Downing, e.views.Decided.Members, func(n member.Node) bool { return !slices.Contains(gone, n) })
 }
 

@@ -31,7 +31,7 @@ func (e *Engine) computeStanding() Standing {
 		Finalized:     e.views.Decided.Finalized(),
 		Protocol:      e.views.Decided.Protocol(),
 		Replaced:      e.succession.replaced,
-		PartialQuorum: e.hasPartialQuorum(),
+		PartialQuorum: e.mayActWithout(e.succession.replaced),
 	}
 }
 
