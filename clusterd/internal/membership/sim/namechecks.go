@@ -55,6 +55,9 @@ func (s *Sim) hasSeedVotes(n *node) bool {
 	voted := map[member.Node]bool{}
 	for _, address := range n.seeds {
 		r := n.replies[address]
+		if r.from == n.self && !s.recent(r.answeredAt) { // the name no longer leads to n
+			r.from = member.Node{}
+		}
 		seed := cmp.Or(r.from, member.Node{Address: address})
 		switch {
 		case address == n.self.Address:
