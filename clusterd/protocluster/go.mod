@@ -4,7 +4,7 @@ go 1.27.0
 
 require (
 	github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9
-	github.com/pando-go/pando v0.0.0-20270104232845-19df873a2f92
+	github.com/pando-go/pando v0.0.0-20270109065452-53c5d4da0c31
 	google.golang.org/protobuf v1.36.12
 )
 
