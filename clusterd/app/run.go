@@ -58,8 +58,9 @@ func (c Config) run(ctx context.Context, env environment) error {
 	c.warnOfGuessableCredentials()
 	ctx, secondSignal, release := clusterd.UntilSignal(ctx)
 	defer release()
+	log, timeout := c.log(), c.Cluster.LeaveTimeout // a signal may arrive while the start changes c
 	announceStop := sync.OnceFunc(func() {
-		c.log().Info("stopping gracefully; a second signal stops the node immediately", "timeout", c.Cluster.LeaveTimeout)
+		log.Info("stopping gracefully; a second signal stops the node immediately", "timeout", timeout)
 	})
 	defer context.AfterFunc(ctx, announceStop)()
 	// A port that is taken must fail the start before the node joins.
