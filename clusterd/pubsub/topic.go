@@ -145,6 +145,8 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 // A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
 // it knows those of the other nodes. It then sends them in order. Further messages become dead letters,
 // as does the buffer if the node stops first. The same applies to the clients of a joining gateway.
+// If a client has subscribed on that node, a subscriber that moves before any member knows the node may
+// miss the buffered messages.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error { return t.publish(n, m, nil) }
 
 // PublishIn is like [Topic.Publish], but the subscribed actors continue the trace of ctx, if any. It
