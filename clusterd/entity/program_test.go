@@ -202,7 +202,7 @@ func (u *user) wantParked(n int) (all []entity.ParkedSend) {
 		all = append(all, p)
 	}
 	if len(all) != n {
-		u.Fatalf("got parked sends %+v, want %d", all, n)
+		u.Fatalf("got %d parked sends, want %d; the first are %+v", len(all), n, all[:min(len(all), 5)])
 	}
 	return all
 }

@@ -77,7 +77,7 @@ func (t *Turn) parkOriginal() *durablepb.Outcome {
 
 func (t *Turn) park(from, to *durablepb.Target, in *durablepb.Invocation, failure *durablepb.Outcome) {
 	t.Parked = &durablepb.Parked{From: from, To: to, Invocation: in, Error: failure.GetText(), Since: t.Now().UnixNano()}
-	t.ParkedID = fmt.Sprintf("%s%016x%08x", shardstate.ParkedPrefix, t.Parked.Since, rand.Uint32())
+	t.ParkedID = fmt.Sprintf("%s%016x%016x", shardstate.ParkedPrefix, t.Parked.Since, rand.Uint64())
 	t.post(&durablepb.Target{Id: t.ParkedID}, t.Parked)
 }
 
