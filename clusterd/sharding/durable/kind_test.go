@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"regexp"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -90,9 +91,24 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 		"sends":  {"relay", `send is delayed.*kind=job`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			var done atomic.Int64
-			job := later("job", func(*durable.Context) error { done.Add(1); return nil })
-			relay := later("relay", func(c *durable.Context) error {
+			var mu sync.Mutex
+			done := map[string]int64{} // the states of the jobs, which omit the runs that a move has discarded
+			job := later("job", func(c *durable.Context, state *int64) error {
+				mu.Lock()
+				defer mu.Unlock()
+				*state++
+				done[c.ID()] = *state
+				return nil
+			})
+			countDone := func() (sum int64) {
+				mu.Lock()
+				defer mu.Unlock()
+				for _, state := range done {
+					sum += state
+				}
+				return sum
+			}
+			relay := later("relay", func(c *durable.Context, _ *int64) error {
 				err := c.Send(job.Ref(c.System(), "of "+c.ID()), wrapperspb.Int64(1))
 				if err != nil { // on the node without the kind
 					return c.After(time.Second, "later", wrapperspb.Int64(1))
@@ -118,7 +134,7 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 					k.Kill(3)
 					k.Restart(3)
 					time.Sleep(2 * time.Minute)
-					if got := done.Load(); (got == jobs) != (hosted == 2) {
+					if got := countDone(); (got == jobs) != (hosted == 2) {
 						k.T.Errorf("node 3 hosts %d kinds: %d of %d jobs are done", hosted, got, jobs)
 					}
 				}
@@ -134,7 +150,9 @@ func TestWorkForAKindThatIsNotHosted(t *testing.T) {
 // refuse one that nobody was given. The log tells that the message waits.
 func TestSendToAForgottenKind(t *testing.T) {
 	forgotten := later("job", nil)
-	relay := later("relay", func(c *durable.Context) error { return c.Send(forgotten.Ref(c.System(), "j"), wrapperspb.Int64(1)) })
+	relay := later("relay", func(c *durable.Context, _ *int64) error {
+		return c.Send(forgotten.Ref(c.System(), "j"), wrapperspb.Int64(1))
+	})
 	var log bytes.Buffer
 	clustertest.Run(t, 1, func(int) clusterd.Config {
 		return clusterd.Config{
@@ -152,12 +170,12 @@ func TestSendToAForgottenKind(t *testing.T) {
 }
 
 // later is a kind that does its work at once for the message 1, and in half a minute for 0.
-func later(name string, work func(*durable.Context) error) durable.Kind[*wrapperspb.Int64Value] {
-	return script{receive: func(c *durable.Context, _ *int64, m int64) error {
+func later(name string, work func(c *durable.Context, state *int64) error) durable.Kind[*wrapperspb.Int64Value] {
+	return script{receive: func(c *durable.Context, state *int64, m int64) error {
 		if m == 0 {
 			return c.After(30*time.Second, "later", wrapperspb.Int64(1))
 		}
-		return work(c)
+		return work(c, state)
 	}}.kind(name)
 }
 
