@@ -5,7 +5,7 @@ go 1.27.0
 require (
 	ergo.services/ergo v1.999.310
 	github.com/anthdm/hollywood v1.0.5
-	github.com/asynkron/protoactor-go v0.0.0-20240822202345-3c0e61ca19c9
+	github.com/asynkron/protoactor-go v0.0.0-20260118094027-288962e52f3f
 	github.com/pando-go/pando v0.0.0
 	github.com/planetscale/vtprotobuf v0.6.2
 	github.com/tochemey/goakt/v4 v4.2.13
@@ -48,8 +48,8 @@ require (
 	github.com/hashicorp/memberlist v0.5.4 // indirect
 	github.com/klauspost/compress v1.21.1 // indirect
 	github.com/klauspost/cpuid/v2 v2.4.0 // indirect
-	github.com/lithammer/shortuuid/v4 v4.0.0 // indirect
-	github.com/lmittmann/tint v1.0.3 // indirect
+	github.com/lithammer/shortuuid/v4 v4.2.0 // indirect
+	github.com/lmittmann/tint v1.1.2 // indirect
 	github.com/miekg/dns v1.1.72 // indirect
 	github.com/mschoch/smat v0.2.0 // indirect
 	github.com/munnerz/goautoneg v0.0.0-20191010083416-a7dc8b61c822 // indirect

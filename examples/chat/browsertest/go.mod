@@ -3,8 +3,8 @@ module github.com/pando-go/pando/examples/chat/browsertest
 go 1.27.0
 
 require (
-	github.com/chromedp/cdproto v0.162.8
-	github.com/chromedp/chromedp v0.25.0
+	github.com/chromedp/cdproto v0.162.11
+	github.com/chromedp/chromedp v0.25.3
 	github.com/pando-go/pando v0.0.0-00010101000000-000000000000
 )
 
