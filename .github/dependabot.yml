@@ -9,7 +9,7 @@ updates:
       modules:
         patterns: ["*"]
     ignore:
-      # See clusterd/architecture.md#versions-of-protoactor-go.
+      # See clusterd/architecture.md#the-version-of-protoactor-go.
       - dependency-name: github.com/asynkron/protoactor-go
   - package-ecosystem: github-actions
     directory: /

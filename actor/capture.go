@@ -4,23 +4,21 @@ import pa "github.com/asynkron/protoactor-go/actor"
 
 // Capture saves the current message with its sender and headers, for Apply or for the Receive
 // method of the result.
-func (c protoContext[F, C]) Capture() *C {
+func (c *core) Capture() *pa.CapturedContext {
 	// The sender in c.env is stale once a typed actor has replied.
 	env := &pa.MessageEnvelope{Message: c.msg, Sender: c.replyTo.pid()}
 	if c.env != nil {
 		env.Header = c.env.Header
 	}
-	captured := C(capturedFields{env, &capturedContext{c.protoContext(), c.core, c.replyTo, c.isUserMsg}})
-	return &captured
+	return &pa.CapturedContext{MessageEnvelope: env, Context: &capturedContext{c, c, c.replyTo, c.isUserMsg}}
 }
 
 // Apply makes a captured message the current one.
-func (c protoContext[F, C]) Apply(captured *C) {
-	fields := capturedFields(*captured)
-	if saved, ok := fields.Context.(*capturedContext); ok && saved.owner == c.core {
+func (c *core) Apply(captured *pa.CapturedContext) {
+	if saved, ok := captured.Context.(*capturedContext); ok && saved.owner == c {
 		saved.restore()
 	}
-	c.setEnvelope(fields.MessageEnvelope)
+	c.setEnvelope(captured.MessageEnvelope)
 }
 
 // capturedContext is the context in a pa.CapturedContext. It saves the state of a message that an

@@ -3,7 +3,6 @@ package actor_test
 import (
 	"errors"
 	"fmt"
-	"reflect"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,31 +12,15 @@ import (
 	"github.com/pando-go/pando/actor"
 )
 
-// Only the newer protoactor has Capture. Run these tests with .ci/protoactor.
-var _, hasCapture = reflect.TypeFor[pa.Context]().MethodByName("Capture")
-
-// captured is a *pa.CapturedContext.
-type captured interface {
-	Receive()
-	Apply()
-}
-
-func capture(c pa.Context) captured {
-	return reflect.ValueOf(c).MethodByName("Capture").Call(nil)[0].Interface().(captured)
-}
-
 func captureCases() []conformanceCase {
-	if !hasCapture {
-		return nil
-	}
 	respond := func(c pa.Context) { c.Respond(fmt.Sprint(c.Message(), " ", c.MessageHeader().Get("key"))) }
 	// play captures the first request, and calls resume during the second. Each must get its own reply.
-	play := func(s *stage, resume func(c pa.Context, first captured)) {
-		var first captured
+	play := func(s *stage, resume func(c pa.Context, first *pa.CapturedContext)) {
+		var first *pa.CapturedContext
 		pid := s.spawn(func(c pa.Context) {
 			switch m := c.Message(); {
 			case m == "first" && first == nil:
-				first = capture(c)
+				first = c.Capture()
 			case m == "first":
 				respond(c)
 			case m == "second":
@@ -56,11 +39,11 @@ func captureCases() []conformanceCase {
 	}
 	return []conformanceCase{
 		{name: "a captured message is received again", play: func(s *stage) {
-			play(s, func(_ pa.Context, first captured) { first.Receive() })
+			play(s, func(_ pa.Context, first *pa.CapturedContext) { first.Receive() })
 		}},
 		{name: "Apply restores message sender and headers", play: func(s *stage) {
-			play(s, func(c pa.Context, first captured) {
-				defer capture(c).Apply()
+			play(s, func(c pa.Context, first *pa.CapturedContext) {
+				defer c.Capture().Apply()
 				first.Apply()
 				respond(c)
 			})
@@ -70,7 +53,7 @@ func captureCases() []conformanceCase {
 
 // deferrer captures messages until it is opened, by the message "open" or by a timer.
 type deferrer struct {
-	waiting []captured
+	waiting []*pa.CapturedContext
 	open    bool
 }
 
@@ -88,7 +71,7 @@ func (d *deferrer) Receive(c *actor.Context[string], m string) error {
 	case !d.open && m == "capture by timer":
 		c.After(time.Millisecond, "fail")
 	case !d.open:
-		d.waiting = append(d.waiting, capture(c.Proto()))
+		d.waiting = append(d.waiting, c.Proto().Capture())
 	case m == "fail":
 		return errors.New("failed")
 	default:
@@ -98,9 +81,6 @@ func (d *deferrer) Receive(c *actor.Context[string], m string) error {
 }
 
 func TestCaptureInTypedActor(t *testing.T) {
-	if !hasCapture {
-		t.Skip("this version of protoactor has no Capture")
-	}
 	for _, c := range []struct {
 		name     string
 		messages []string // told before the captured ask

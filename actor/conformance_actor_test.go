@@ -71,6 +71,18 @@ func lifecycleCases() []conformanceCase {
 			s.expect("started", "stopping", "stopped")
 			s.check(len(s.dead.list()) == 3, "%d dead letters, want 3", len(s.dead.list()))
 		}},
+		{name: "a dead letter response names its target", stock: "", play: func(s *stage) {
+			pid := s.spawn(func(pa.Context) {})
+			s.check(s.root.StopFuture(pid).Wait() == nil, "stop timed out")
+			var target *pa.PID
+			s.root.RequestWithCustomSender(pid, "hello", s.spawn(func(c pa.Context) {
+				if r, ok := c.Message().(*pa.DeadLetterResponse); ok {
+					target = r.Target
+				}
+			}))
+			synctest.Wait()
+			s.check(target != nil && pid.Equal(target), "got the target %v, want %v", target, pid)
+		}},
 		{name: "after the end, dead letters", stock: "", play: func(s *stage) {
 			pid := s.spawn(s.noteAll)
 			s.check(s.root.StopFuture(pid).Wait() == nil, "stop timed out")

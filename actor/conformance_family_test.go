@@ -256,6 +256,22 @@ func middlewareCases() []conformanceCase {
 			s.check(got == true, "answer = %v", got)
 			s.expect("spawns /kid")
 		}},
+		{name: "a decorator drops duplicates", stock: "", play: func(s *stage) {
+			key := func(m any) string { text, _ := m.(string); return text }
+			var got []string
+			pid := s.root.Spawn(s.make(func() pa.Actor {
+				return pa.ReceiveFunc(func(c pa.Context) {
+					if m, ok := c.Message().(string); ok {
+						got = append(got, m)
+					}
+				})
+			}, knobs{decorators: []pa.ContextDecorator{pa.DeduplicationContext(key, time.Minute)}}))
+			for _, m := range []string{"one", "two", "one"} {
+				s.root.Send(pid, m)
+			}
+			synctest.Wait()
+			s.check(slices.Equal(got, []string{"one", "two"}), "got %q, want each message once", got)
+		}},
 		{name: "context decorator", stock: "", play: func(s *stage) {
 			d := func(next pa.ContextDecoratorFunc) pa.ContextDecoratorFunc {
 				return func(c pa.Context) pa.Context { return &decorated{next(c)} }
@@ -342,6 +358,21 @@ func strategyCases() []conformanceCase {
 			s.root.Send(a, "fail")
 			sorted(s)
 			s.expect("a restarting", "a started", "b restarting", "b started")
+		}},
+		{name: "all for one resumes", stock: "", play: func(s *stage) {
+			a, _ := family(s, pa.NewAllForOneStrategy(1, time.Second, always(pa.ResumeDirective)))
+			s.root.Send(a, "fail")
+			s.root.Send(a, "next")
+			synctest.Wait()
+			s.expect("a next")
+		}},
+		{name: "the restarting strategy has no limit", stock: "", play: func(s *stage) {
+			a, _ := family(s, pa.NewRestartingStrategy())
+			for range 20 {
+				s.root.Send(a, "fail")
+			}
+			synctest.Wait()
+			s.expect(slices.Repeat([]string{"a restarting", "a started"}, 20)...)
 		}},
 		{name: "all for one stops all", stock: "", play: func(s *stage) {
 			a, _ := family(s, pa.NewAllForOneStrategy(10, time.Second, always(pa.StopDirective)))

@@ -42,8 +42,5 @@ func Watchers[M any](r Ref[M]) int { return r.RefData.cell.x.watchers.Len() }
 // Pause is how long a restart waits.
 func Pause(d Decision) time.Duration { return d.after }
 
-// NextID returns an anonymous id in either version of protoactor.
-var NextID = nextID
-
 // ErrUnfinished is the error of a Stop that has dropped work.
 var ErrUnfinished = errUnfinished

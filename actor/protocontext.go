@@ -13,6 +13,7 @@ import (
 // own goroutine only.
 
 var (
+	_ pa.Context        = (*core)(nil)
 	_ pa.Supervisor     = (*core)(nil)
 	_ pa.MessageInvoker = (*core)(nil)
 	_ pa.Process        = (*process)(nil)
@@ -21,11 +22,11 @@ var (
 // decoratedContext is the context that the actor sees: the core, or what decorators made of it.
 func (c *core) decoratedContext() pa.Context {
 	if c.config.decorate == nil {
-		return c.protoContext()
+		return c
 	}
 	x := c.extra()
 	if x.decorated == nil {
-		x.decorated = c.config.decorate(c.protoContext())
+		x.decorated = c.config.decorate(c)
 	}
 	return x.decorated
 }
@@ -145,7 +146,7 @@ func (c *core) Forward(to *pa.PID) {
 
 // ReenterAfter queues a call of then in the actor when the future completes. During that call,
 // the current message is restored. A restart or a stop before that cancels the call.
-func (c protoContext[F, C]) ReenterAfter(f F, then func(res any, err error)) {
+func (c *core) ReenterAfter(f pa.Future, then func(res any, err error)) {
 	msg, env, replyTo := c.msg, c.env, c.replyTo
 	corr, err := c.addAsk(nil, forever, func(answer any) {
 		c.msg, c.env, c.replyTo = msg, env, replyTo
@@ -196,10 +197,10 @@ func (c *core) RequestWithCustomSender(to *pa.PID, msg any, sender *pa.PID) {
 }
 
 // RequestFuture sends a message whose answer ends a future.
-func (c protoContext[F, C]) RequestFuture(to *pa.PID, msg any, timeout time.Duration) F {
+func (c *core) RequestFuture(to *pa.PID, msg any, timeout time.Duration) pa.Future {
 	f := pa.NewFuture(c.sys.proto, timeout)
 	c.RequestWithCustomSender(to, msg, f.PID())
-	return protoFuture(f).(F)
+	return f
 }
 
 // Spawn starts a child, whose id nobody else has.
@@ -207,7 +208,7 @@ func (c *core) Spawn(props *pa.Props) *pa.PID { return c.SpawnPrefix(props, "") 
 
 // SpawnPrefix starts a child, whose id begins with prefix behind the parent's.
 func (c *core) SpawnPrefix(props *pa.Props, prefix string) *pa.PID {
-	pid, err := c.SpawnNamed(props, prefix+nextID(c.sys.proto.ProcessRegistry))
+	pid, err := c.SpawnNamed(props, prefix+c.sys.proto.ProcessRegistry.NextID())
 	if err != nil {
 		panic(err)
 	}
@@ -243,16 +244,16 @@ func (c *core) addChild(pid *pa.PID) {
 func (c *core) Stop(pid *pa.PID) { c.sys.sendSystem(pid, stopMessage) }
 
 // StopFuture is Stop with a future that ends with the actor, or after ten seconds.
-func (c protoContext[F, C]) StopFuture(pid *pa.PID) F {
-	return protoFuture(c.sys.proto.Root.StopFuture(pid)).(F)
+func (c *core) StopFuture(pid *pa.PID) pa.Future {
+	return c.sys.proto.Root.StopFuture(pid)
 }
 
 // Poison stops an actor when it has handled what is queued.
 func (c *core) Poison(pid *pa.PID) { c.sys.send(pid, poisonMessage) }
 
 // PoisonFuture is Poison with a future that ends with the actor, or after ten seconds.
-func (c protoContext[F, C]) PoisonFuture(pid *pa.PID) F {
-	return protoFuture(c.sys.proto.Root.PoisonFuture(pid)).(F)
+func (c *core) PoisonFuture(pid *pa.PID) pa.Future {
+	return c.sys.proto.Root.PoisonFuture(pid)
 }
 
 // Get returns a context extension, nil if it was never set.

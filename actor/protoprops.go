@@ -24,7 +24,7 @@ var (
 )
 
 // unreadProps has the fields of pa.Props that no getter reads, and the getters without a field. It is
-// empty with the supported versions of protoactor, once the getters exist.
+// empty with the supported version of protoactor, once the getters exist.
 var unreadProps = func() map[string]bool {
 	// These are derived from other fields, or concern only protoactor's own spawner.
 	unused := []string{"spawner", "guardianStrategy", "receiverMiddlewareChain", "senderMiddlewareChain", "spawnMiddlewareChain", "contextDecoratorChain"}

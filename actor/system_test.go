@@ -161,7 +161,7 @@ func TestAnonymousIDsAreOfOneIncarnation(t *testing.T) {
 	if other := spawn(t, b, "", doer); other.String() == ref.String() {
 		t.Errorf("both are %s", ref)
 	}
-	if p, q := actor.NextID(a.Proto().ProcessRegistry), actor.NextID(b.Proto().ProcessRegistry); p == q {
+	if p, q := a.Proto().ProcessRegistry.NextID(), b.Proto().ProcessRegistry.NextID(); p == q {
 		t.Errorf("protoactor's own ids are both %s", p)
 	}
 	late, err := actor.ParseRef[any](b, ref.String())

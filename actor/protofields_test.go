@@ -37,7 +37,7 @@ func TestUnreadPropsAreLoggedOnce(t *testing.T) {
 		return log.String()
 	}
 	if log := spawnTwice(); log != "" {
-		t.Errorf("with a supported version, the log has:\n%s", log)
+		t.Errorf("with the supported version, the log has:\n%s", log)
 	}
 	defer clear(unreadProps)
 	propsField[int]("onInit")      // its type has changed
@@ -73,12 +73,5 @@ func TestProtoactorFields(t *testing.T) {
 		if got := strings.Join(names, " "); got != want {
 			t.Errorf("%v: got fields %q, want %q", typ, got, want)
 		}
-	}
-}
-
-func TestProtoContextDoesNotAllocate(t *testing.T) {
-	c, contexts := new(core), make(chan pa.Context, 1)
-	if got := testing.AllocsPerRun(100, func() { contexts <- c.protoContext(); <-contexts }); got != 0 {
-		t.Errorf("got %v allocations, want 0", got)
 	}
 }
