@@ -157,7 +157,7 @@ func BenchmarkStop(b *testing.B) {
 	for range b.N {
 		b.StopTimer()
 		n := startNodes(b, 1, new(world).counters)
-		askAll(b, n, 20_000, "after", int(time.Hour))
+		askAll(b, n, 20_000, "after", 3600)
 		for router.Unsaved(n.System())[0].Age > 0 {
 			time.Sleep(100 * time.Millisecond)
 		}

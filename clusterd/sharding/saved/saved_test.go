@@ -78,7 +78,7 @@ func TestCrash(t *testing.T) {
 		w.do(ticks, "every", int(50*time.Millisecond))
 		w.do(polls, "poll", int(time.Second))
 		w.do(stopped, "every", int(time.Second))
-		w.do(sleeps, "after", int(40*time.Second))
+		w.do(sleeps, "after", 40)
 		due := time.Now().Add(40 * time.Second)
 		for range 49 {
 			w.do(lazy, "add", 1)
@@ -157,7 +157,7 @@ func TestPassivation(t *testing.T) {
 		w.do("a", "add", 3)
 		w.do("read", "get", 0)
 		w.do("ticks", "every", int(time.Second))
-		w.do("sleeps", "after", int(time.Minute))
+		w.do("sleeps", "after", 60)
 		w.do("renews", "renew", 0)
 		time.Sleep(30 * time.Second)
 		if got := w.running(); !slices.Equal(got, []string{"ticks"}) {
@@ -256,7 +256,7 @@ func TestGracefulStopsLoseNothing(t *testing.T) {
 			w := &world{stores: tt.stores}
 			w.run(t, tt.nodes, func() {
 				w.addToAll(count, 7)
-				w.do("sleeps", "after", int(30*time.Second))
+				w.do("sleeps", "after", 30)
 				tt.stop(w)
 				for i := 1; i <= tt.nodes; i++ {
 					if <-w.Node(i).Done(); w.Node(i).Err() != nil {
@@ -433,7 +433,7 @@ func TestHandlerFailures(t *testing.T) {
 				due := time.Now().Add(20 * time.Second)
 				w.do("a", "add", 1)
 				w.mustFail("a", "fail", 0)
-				w.do("a", "after", int(20*time.Second))
+				w.do("a", "after", 20)
 				w.want("after an error", w.do("a", "now", 1), 2)
 				w.do("a", "cancel", 0)
 				w.do("a", "add", 1)

@@ -78,7 +78,7 @@ func (b *counter) Receive(c *actor.Context[op], m op) (err error) {
 	case "poll":
 		c.Every(time.Duration(m.Arg), op{"tick", 0})
 	case "after":
-		s.Timer = c.After(time.Duration(m.Arg), op{"tick", 1})
+		s.Timer = c.After(time.Duration(m.Arg)*time.Second, op{"tick", 1})
 	case "cancel":
 		s.Timer.Stop()
 	case "renew":

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"flag"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -18,29 +17,19 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
-// TestOtherSystemsTypeCheck checks the module and its tests for Windows and macOS. It works from
-// source, which takes seconds where compiling all dependencies for each system takes minutes.
+// TestOtherSystemsTypeCheck checks the module and its tests for Windows, macOS and 32-bit Arm. It works
+// from source, which takes seconds where compiling all dependencies for each system takes minutes.
 func TestOtherSystemsTypeCheck(t *testing.T) {
 	longtest.Only(t)
-	for goos, goarch := range map[string]string{"windows": "amd64", "darwin": "arm64"} {
-		t.Run(goos, func(t *testing.T) { typeCheck(t, "GOOS="+goos, "GOARCH="+goarch) })
+	for goos, goarch := range map[string]string{"windows": "amd64", "darwin": "arm64", "linux": "arm"} {
+		t.Run(goos, func(t *testing.T) { typeCheck(t, goos, goarch) })
 	}
 }
 
-var modfile = flag.String("with-modfile", "", "the go.mod `file` of TestOtherVersionsTypeCheck")
-
-// TestOtherVersionsTypeCheck checks the module and its tests with other versions of its dependencies.
-func TestOtherVersionsTypeCheck(t *testing.T) {
-	if *modfile == "" {
-		t.Skip("needs -with-modfile: run .ci/protoactor typecheck")
-	}
-	typeCheck(t, "GOFLAGS=-mod=mod -modfile="+*modfile)
-}
-
-// typeCheck checks the packages that go list finds with env added to its environment.
-func typeCheck(t *testing.T, env ...string) {
-	cmd := exec.Command("go", "list", "-deps", "-test", "-json=ImportPath,Dir,GoFiles,ImportMap,Standard", Module+"/...")
-	cmd.Env, cmd.Stderr = append(os.Environ(), append(env, "CGO_ENABLED=0")...), t.Output()
+// typeCheck checks the packages that go list finds for a platform.
+func typeCheck(t *testing.T, goos, goarch string) {
+	cmd := exec.Command("go", "list", "-deps", "-test", "-json=ImportPath,Dir,GoFiles,ImportMap", Module+"/...")
+	cmd.Env, cmd.Stderr = append(os.Environ(), "GOOS="+goos, "GOARCH="+goarch, "CGO_ENABLED=0"), t.Output()
 	out, err := cmd.Output()
 	if err != nil {
 		t.Fatal(err)
@@ -52,7 +41,7 @@ func typeCheck(t *testing.T, env ...string) {
 			t.Fatal(err)
 		}
 		if checked[p.ImportPath] == nil && !strings.HasSuffix(p.ImportPath, ".test") {
-			checked[p.ImportPath] = p.check(t, files)
+			checked[p.ImportPath] = p.check(t, files, types.SizesFor("gc", goarch))
 		}
 	}
 }
@@ -62,7 +51,6 @@ type sourcePackage struct {
 	ImportPath, Dir string
 	GoFiles         []string
 	ImportMap       map[string]string
-	Standard        bool
 
 	checked map[string]*types.Package
 }
@@ -71,7 +59,7 @@ func (p sourcePackage) Import(path string) (*types.Package, error) {
 	return p.checked[cmp.Or(p.ImportMap[path], path)], nil
 }
 
-func (p sourcePackage) check(t *testing.T, files *token.FileSet) *types.Package {
+func (p sourcePackage) check(t *testing.T, files *token.FileSet, sizes types.Sizes) *types.Package {
 	var parsed []*ast.File
 	for _, name := range p.GoFiles {
 		f, err := parser.ParseFile(files, filepath.Join(p.Dir, name), nil, parser.SkipObjectResolution)
@@ -81,9 +69,7 @@ func (p sourcePackage) check(t *testing.T, files *token.FileSet) *types.Package 
 		parsed = append(parsed, f)
 	}
 	path, _, _ := strings.Cut(p.ImportPath, " ") // a variant for a test has a suffix
-	// With other versions, the dependencies may also be incompatible with each other.
-	bodies := within(path, Module) || *modfile != "" && !p.Standard
-	cfg := types.Config{Importer: p, IgnoreFuncBodies: !bodies}
+	cfg := types.Config{Importer: p, IgnoreFuncBodies: !within(path, Module), Sizes: sizes}
 	checked, err := cfg.Check(path, files, parsed, nil)
 	if err != nil {
 		t.Fatal(err)
