@@ -28,7 +28,7 @@ jobs:
             "run all tests",
             "run all upgrades",
             "run all race",
-            "run all protoactor modules",
+            "run all modules",
             "sweep -t 3600 -d /tmp/sweep",
             "search 3600"
           ]' || '[
@@ -36,7 +36,7 @@ jobs:
             "run tests",
             "run upgrades",
             "run race",
-            "run protoactor modules"
+            "run modules"
           ]') }}
     container:
       image: golang:1.27-bookworm # .ci/run installs Debian packages
@@ -54,7 +54,11 @@ jobs:
             /go/pkg/mod
             ~/.cache/go-build
             ~/.cache/staticcheck
-          key: ${{ matrix.command }}-${{ hashFiles('**/go.sum') }}
+          # A cache is saved only under a new key, so each commit has its own, and starts from the newest one.
+          key: ${{ matrix.command }}-${{ hashFiles('**/go.sum') }}-${{ github.sha }}
+          restore-keys: |
+            ${{ matrix.command }}-${{ hashFiles('**/go.sum') }}-
+            ${{ matrix.command }}-
       - run: .ci/run tools
       - run: .ci/${{ matrix.command }}
       - name: Keep the logs of the seeds that failed
