@@ -77,6 +77,27 @@ func (o *outage) job(schedule string, opts ...entity.TaskOption) []entity.Handle
 	return append(program(), entity.Job("report", schedule, "UTC", func(*entity.Attempt, time.Time) error { return o.call() }, opts...))
 }
 
+// An earlier parser accepted values out of range, so a store may have such a schedule.
+func TestInvalidStoredScheduleIsReportedUntilReplaced(t *testing.T) {
+	onShard(t, func(s *shard) {
+		s.do("ada", func(c *turn) { add.Cron(c, "tick", "0 0-2 * * *", "UTC", 1) })
+		advance(0)
+		stored, _ := s.state.Get(shardstate.Key{Kind: "typed:account", ID: "ada"}).Timer("tick")
+		s.plant(&durablepb.Change{Kind: "typed:account", Id: "ada", Timers: []*durablepb.Timer{{
+			Name: "tick", Due: stored.Due, Seq: 1, Type: stored.Msg.Type,
+			Data: shardstate.Marshal(&durablepb.Invocation{Request: []byte("1"), Schedule: &durablepb.Schedule{Cron: "0 24-2 * * *", Zone: "UTC"}}),
+		}}})
+		advance(48 * time.Hour)
+		s.wantOverdue(`account/ada timer tick \(add\): retrying.*cron schedule "0 24-2 \* \* \*"`)
+		s.wantBalance("ada", 0)
+
+		s.do("ada", func(c *turn) { add.Cron(c, "tick", "0 0-2 * * *", "UTC", 1) })
+		advance(3 * time.Hour)
+		s.wantOverdue()
+		s.wantBalance("ada", 2)
+	})
+}
+
 func TestWorkIsOverdueUntilItsCauseIsFixed(t *testing.T) {
 	for name, c := range map[string]struct {
 		begin func(*shard, *outage)

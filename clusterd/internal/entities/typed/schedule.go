@@ -12,7 +12,8 @@ import (
 )
 
 // cronParser reads the five fields of crontab(5), and descriptors such as @daily.
-var cronParser = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor | cron.DowOrDom).WithMaxSearchYears(9)
+var cronParser = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Descriptor |
+	cron.DowOrDom | cron.StepWildcard | cron.LenientSteps).WithMaxSearchYears(9)
 
 // NextTick returns the first tick after now of a schedule whose last tick was planned for planned.
 func NextTick(s *durablepb.Schedule, planned, now time.Time) (time.Time, error) {
@@ -53,8 +54,8 @@ func nextCronTick(spec, zone string, now time.Time) (time.Time, error) {
 }
 
 // nextInZone returns the first match after now, or the zero time. It searches each period between two
-// clock changes with a fixed offset, because SpecSchedule.Next misses a day if the clocks change at
-// midnight or by half an hour.
+// clock changes with a fixed offset, because SpecSchedule.Next returns a repeated time of day twice, and
+// can miss a skipped one.
 //
 // Unless the schedule matches every hour, a skipped or repeated time of day counts once, with the offset
 // from before the change.
