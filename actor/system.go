@@ -25,13 +25,15 @@ const noHost = "nonhost"
 // # Memory
 //
 // The memory of the process bounds all mailboxes. When the live heap after a garbage collection reaches 75%
-// of GOMEMLIMIT, and until it is below 70%, an actor with a backlog refuses new messages: asks and [Ref.Send]
+// of its limit, and until it is below 70%, an actor with a backlog refuses new messages: asks and [Ref.Send]
 // fail with [ErrMailboxFull], and tells become dead letters. A backlog is about 128 waiting messages, and fewer
 // as the heap approaches the limit. Timers, results of [Go] and [AskThen], replies from this system,
 // Terminated and stops are never refused, and a mailbox with mailbox.BackPressure keeps its own rule.
 //
-// Without GOMEMLIMIT, the limit on Linux is 90% of the memory of the container or machine. The system passes
-// it to [debug.SetMemoryLimit] once the heap grows large. In a testing/synctest bubble there is no limit.
+// On Linux, the Go runtime may use 90% of the current memory of the container or machine, less what the process uses
+// outside the runtime. GOMEMLIMIT lowers that, or raises the share to at most 95%; on other systems it is the only
+// limit. The system passes the result to [debug.SetMemoryLimit] once the heap grows large. The heap's limit is what
+// goroutine stacks and the runtime's own structures leave of it. In a testing/synctest bubble there is no limit.
 type System struct {
 	memory    *proclimit.Gauge
 	proto     *pa.ActorSystem

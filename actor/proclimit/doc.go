@@ -5,12 +5,16 @@
 // # Memory
 //
 // A [Gauge] tells an actor system when its process is near its memory limit; the documentation of actor.System
-// describes the effect. The limit is GOMEMLIMIT. Without it, the limit is 90% of the memory of the container or
-// machine, which is known on Linux only. It then also becomes the runtime's soft limit as soon as the heap could
-// outgrow it before the next collection.
+// describes the effect. The Go runtime may use 90% of the memory of the container or machine, less what the process
+// uses outside the runtime, as in C code. GOMEMLIMIT lowers that, or raises the share to at most 95%. The result
+// becomes the runtime's soft limit as soon as the heap could outgrow it before the next collection.
 //
-// Only the live heap after a collection counts, so garbage never causes a refusal. Memory outside the Go
-// heap does not count either.
+// The container's size is known on Linux only, and is read every second, so it follows a resize. It is the lowest
+// limit of the process's control group and those that enclose it: memory.max, memory.high, or their counterpart in
+// version 1.
+//
+// The gauge compares the live heap after a collection, so garbage never causes a refusal, with what goroutine stacks
+// and the runtime's own structures leave of that limit.
 //
 // # Open files
 //

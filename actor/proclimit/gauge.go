@@ -9,6 +9,8 @@ const (
 	// A gauge is full from fullPercent of the limit until the heap falls below clearPercent. The rest is for
 	// the garbage collector, and for what is accepted before the next collection.
 	fullPercent, clearPercent = 75, 70
+	// roomPercent is how far states that move from other nodes may fill the heap. Refusing those may lose them.
+	roomPercent = 90
 	// longestBacklog is the result of [Gauge.backlogLimit] at fullPercent.
 	longestBacklog = 128
 )
@@ -39,6 +41,13 @@ func (g *Gauge) Reading() (live, limit uint64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.live, g.limit
+}
+
+// Room returns how many bytes the heap can take over from other nodes. It is 0 if there is no limit.
+func (g *Gauge) Room() uint64 {
+	live, limit := g.Reading()
+	most := uint64(float64(limit) * roomPercent / 100)
+	return most - min(live, most)
 }
 
 // Set records a measurement, in bytes. A limit of 0 means none. Tests call it on the gauge of a system that

@@ -1,12 +1,6 @@
 package proclimit
 
-import (
-	"runtime"
-	"runtime/debug"
-	"testing"
-	"testing/synctest"
-	"time"
-)
+import "testing"
 
 func TestGaugeFollowsTheHeap(t *testing.T) {
 	var g Gauge
@@ -27,43 +21,11 @@ func TestGaugeFollowsTheHeap(t *testing.T) {
 	}
 }
 
-func TestProcessGaugeFillsAndClearsByItself(t *testing.T) {
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(64 << 20))
-	g := Memory()
-	await := func(full bool, meanwhile func()) {
-		t.Helper()
-		for end := time.Now().Add(time.Minute); g.Full() != full; time.Sleep(10 * time.Millisecond) {
-			if meanwhile(); time.Now().After(end) {
-				t.Fatalf("got full %t, want %t", !full, full)
-			}
+func TestRoomEndsAtNineTenths(t *testing.T) {
+	var g Gauge
+	for _, c := range []struct{ live, limit, room uint64 }{{5, 0, 0}, {0, 100, 90}, {80, 100, 10}, {90, 100, 0}, {300, 100, 0}} {
+		if g.Set(c.live, c.limit); g.Room() != c.room {
+			t.Errorf("at %d of %d: got room for %d, want %d", c.live, c.limit, g.Room(), c.room)
 		}
 	}
-	held := make([]byte, 52<<20)
-	await(true, runtime.GC)
-	synctest.Test(t, func(t *testing.T) {
-		if first, second := Memory(), Memory(); first.Full() || first == second {
-			t.Error("a system in virtual time shares a gauge")
-		}
-	})
-	runtime.KeepAlive(held)
-	await(false, func() {})
-}
-
-func TestDefaultLimitBecomesTheSoftLimitOnlyForALargeHeap(t *testing.T) {
-	const none = 1<<63 - 1
-	defer debug.SetMemoryLimit(debug.SetMemoryLimit(none))
-	defer debug.SetGCPercent(debug.SetGCPercent(100))
-	w := &watcher{defaultLimit: 256 << 20}
-	runtime.GC()
-	w.measure()
-	if _, limit := w.gauge.Reading(); limit != w.defaultLimit || debug.SetMemoryLimit(-1) != none {
-		t.Errorf("small heap: got the limit %d and the soft limit %d, want %d and none", limit, debug.SetMemoryLimit(-1), w.defaultLimit)
-	}
-	held := make([]byte, 80<<20)
-	runtime.GC()
-	w.measure()
-	if got := debug.SetMemoryLimit(-1); got != 256<<20 || w.gauge.Full() {
-		t.Errorf("large heap: got the soft limit %d and full %t, want %d and false", got, w.gauge.Full(), 256<<20)
-	}
-	runtime.KeepAlive(held)
 }

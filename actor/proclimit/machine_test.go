@@ -10,10 +10,13 @@ func TestMemoryLimitsOnLinux(t *testing.T) {
 		cgroup, file, limit string
 		want                uint64
 	}{
-		"no limit":     {"0::/\n", "memory.max", "max\n", 8 << 20},
-		"container":    {"0::/\n", "memory.max", "1048576\n", 1 << 20},
-		"parent group": {"0::/a/b\n", "a/memory.max", "1048576\n", 1 << 20},
-		"version 1":    {"5:cpu:/\n4:memory:/a\n", "memory/a/memory.limit_in_bytes", "1048576\n", 1 << 20},
+		"no limit":          {"0::/\n", "memory.max", "max\n", 8 << 20},
+		"container":         {"0::/\n", "memory.max", "1048576\n", 1 << 20},
+		"parent group":      {"0::/a/b\n", "a/memory.max", "1048576\n", 1 << 20},
+		"throttling limit":  {"0::/a\n", "a/memory.high", "1048576\n", 1 << 20},
+		"throttling parent": {"0::/a/b\n", "a/memory.high", "1048576\n", 1 << 20},
+		"hidden parent":     {"9:memory:/ecs/task/a\n", "memory/memory.stat", "rss 4096\nhierarchical_memory_limit 1048576\nhierarchical_memsw_limit 2\n", 1 << 20},
+		"version 1":         {"5:cpu:/\n4:memory:/a\n", "memory/a/memory.limit_in_bytes", "1048576\n", 1 << 20},
 	} {
 		used, size := Machine(fstest.MapFS{
 			"proc/self/status":        {Data: []byte("VmRSS:\t 5000 kB\nRssAnon:\t  1000 kB\n")},
@@ -27,5 +30,23 @@ func TestMemoryLimitsOnLinux(t *testing.T) {
 	}
 	if used, size := Machine(fstest.MapFS{}); used != 0 || size != 0 {
 		t.Errorf("without the files: got %d of %d bytes", used, size)
+	}
+}
+
+// systemd's ProcSubset=pid hides /proc/meminfo.
+func TestMemoryLimitWithoutMachineSize(t *testing.T) {
+	for _, c := range []struct {
+		file, limit string
+		want        uint64
+	}{
+		{"a/memory.max", "1048576\n", 1 << 20},
+		{"a/memory.max", "max\n", 0},
+		{"memory/a/memory.limit_in_bytes", "1048576\n", 1 << 20},
+		{"memory/a/memory.limit_in_bytes", "9223372036854771712\n", 0},
+	} {
+		root := fstest.MapFS{"proc/self/cgroup": {Data: []byte("4:memory:/a\n0::/a\n")}, "sys/fs/cgroup/" + c.file: {Data: []byte(c.limit)}}
+		if _, size := Machine(root); size != c.want {
+			t.Errorf("%s with %q: got %d bytes, want %d", c.file, c.limit, size, c.want)
+		}
 	}
 }
