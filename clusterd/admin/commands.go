@@ -15,6 +15,7 @@ import (
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
+	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -50,7 +51,11 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ring ranges are handed off only if they are in memory, so keep its directory until status reports no missing replicas", part.Ranges)
 		}
-		text += h.replicationWarning(r.Context(), self)
+		o := h.briefSurvey(r.Context())
+		for _, risk := range h.overflowRisks(r.Context(), o, self) {
+			text += "; warning: " + risk
+		}
+		text += replicationWarning(o, self)
 	}
 	return text, func(context.Context) error {
 		time.AfterFunc(leaveDelay, func() {
@@ -108,12 +113,16 @@ func describeHandOff(n *clusterd.Node) string {
 	return cmp.Or(strings.Join(all, " and "), "nothing")
 }
 
+// briefSurvey leaves most of relayTimeout to the command that needs it.
+func (h *Handler) briefSurvey(ctx context.Context) adminapi.Overview {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	return h.survey(ctx)
+}
+
 // replicationWarning returns a suffix for a command's text if a member keeps data, and its departure
 // is unsafe or leaves fewer replicas than configured. Otherwise it returns "".
-func (h *Handler) replicationWarning(ctx context.Context, address string) string {
-	ctx, cancel := context.WithTimeout(ctx, time.Second) // the command itself needs the rest of relayTimeout
-	defer cancel()
-	o := h.survey(ctx)
+func replicationWarning(o adminapi.Overview, address string) string {
 	own, risks := o.Report(address), append(departureRisks(o, address), stopRisks(o, address)...)
 	if own.KeepsNothing() || len(risks) == 0 {
 		return ""
@@ -133,7 +142,7 @@ func (h *Handler) down(r *http.Request) (string, effect, error) {
 	text := fmt.Sprintf("%s is removed from the cluster without handing off its entities", m.Address)
 	if m.Reachable {
 		text += "; it is reachable, so it rejoins as a new member unless its program sets StopWhenRemoved; use leave to stop it gracefully"
-		text += h.replicationWarning(r.Context(), m.Address)
+		text += replicationWarning(h.briefSurvey(r.Context()), m.Address)
 	}
 	return text, func(ctx context.Context) error { return h.remove(ctx, m, r.RemoteAddr) }, h.needQuorum()
 }

@@ -25,6 +25,7 @@ var jsonKeys = map[string]string{
 	"Effect":      "dry_run text",
 	"Event":       "type text cluster? member? cause? lost?",
 	"Explanation": "address status reasons",
+	"Heap":        "live_bytes room_bytes",
 	"Kind":        "kind durable entities slots",
 	"Member":      "address uid status reachable leader age_rank roles? zone? version? protocol kinds? meta? started,omitzero",
 	"Move":        "kind slots slots_left bytes eta_seconds",
@@ -37,7 +38,7 @@ var jsonKeys = map[string]string{
 	"StopCheck":   "address safe",
 	"Range":       "first last address epoch",
 	"Report": "address status healthy reason? no_admin? log_level? kinds moves? waiting_messages queued_messages " +
-		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory database? findings?",
+		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory heap? database? findings?",
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",
 	"Status": "id waiting_for? ranges filling leaving missing? nodes_missing? no_quorum? entries disk_full? fault?",
@@ -47,8 +48,8 @@ var jsonKeys = map[string]string{
 	"TopicStats":      "topic subscribers groups",
 	"Topics":          "topics subscriptions largest",
 	"Traffic":         "sent received sent_bytes received_bytes queued_bytes ack_latency_seconds",
-	"relayedRequest":  "Method Path Form Token CheckNames",
-	"relayedResponse": "Status Body NamesChecked",
+	"relayedRequest":  "Method Path Form Token CheckNames MeasureStates",
+	"relayedResponse": "Status Body BytesToMove NamesChecked",
 }
 
 func TestJSONKeys(t *testing.T) {

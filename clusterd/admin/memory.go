@@ -1,8 +1,11 @@
 package admin
 
 import (
+	"context"
 	"fmt"
+	"net/http"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/pando-go/pando/actor/proclimit"
@@ -10,6 +13,7 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func memoryOf(n *clusterd.Node) adminapi.Memory {
@@ -20,6 +24,58 @@ func memoryOf(n *clusterd.Node) adminapi.Memory {
 		return machine
 	}
 	return heap
+}
+
+func heapOf(n *clusterd.Node) *adminapi.Heap {
+	gauge := n.System().ServiceHandle().Memory()
+	if live, limit := gauge.Reading(); limit > 0 {
+		return &adminapi.Heap{Live: live, Room: gauge.Room()}
+	}
+	return nil
+}
+
+// overflowRisks returns a risk if the other hosts lack the memory for a member's in-memory entities. The member
+// measures those only if its whole heap would not fit.
+func (h *Handler) overflowRisks(ctx context.Context, o adminapi.Overview, address string) []string {
+	own := o.Report(address)
+	room, known := roomWithout(o, own)
+	if !known || own.Heap == nil || own.Heap.Live <= room || o.Cluster.ShuttingDown {
+		return nil
+	}
+	if needed := h.bytesToMove(ctx, address); needed > room {
+		return []string{fmt.Sprintf("its in-memory entities need about %d MB, and the other hosts have room for %d MB, so a leave would lose states; add a node first", needed>>20, room>>20)}
+	}
+	return nil
+}
+
+// roomWithout adds up the room of the other members that host any of a member's running in-memory kinds. It is unknown
+// if there is none, or if one has no limit.
+func roomWithout(o adminapi.Overview, own adminapi.Report) (room uint64, known bool) {
+	runsOnOwn := func(k adminapi.Kind) bool {
+		return !k.Durable && slices.ContainsFunc(own.Kinds, func(own adminapi.Kind) bool { return own.Kind == k.Kind && own.Entities > 0 })
+	}
+	for _, n := range o.Nodes {
+		switch {
+		case n.Address == own.Address:
+		case n.NoAdmin:
+			return 0, false
+		case n.Status != member.Up.String() || !slices.ContainsFunc(n.Kinds, runsOnOwn):
+		case n.Heap == nil:
+			return 0, false
+		default:
+			room, known = room+n.Heap.Room, true
+		}
+	}
+	return room, known
+}
+
+// bytesToMove returns 0 if the member does not answer, because its own faults are no reason against stopping it.
+func (h *Handler) bytesToMove(ctx context.Context, address string) uint64 {
+	if address == h.node.Self().Address {
+		return router.Of(h.node.System()).BytesToMove(ctx)
+	}
+	a, _ := h.roundTrip(ctx, address, relayedRequest{Method: http.MethodGet, Path: "/peers", MeasureStates: true})
+	return a.BytesToMove
 }
 
 const (

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -66,7 +67,7 @@ func TestFullMemoryNamesItsCause(t *testing.T) {
 	}
 }
 
-// Moved states are never refused, so they would push the other node past its limit.
+// A node that refuses work has room for few states, and could not restart the entities that lose theirs.
 func TestNotSafeToStopWhileAnotherNodeIsFull(t *testing.T) {
 	full := adminapi.Report{Address: "full:1", Healthy: true, Findings: []adminapi.Problem{{Code: health.MemoryFull.Code}}}
 	high := adminapi.Report{Address: "high:1", Healthy: true, Findings: []adminapi.Problem{{Code: health.MemoryHigh.Code}}}
@@ -87,4 +88,50 @@ func TestNotSafeToStopWhileAnotherNodeIsFull(t *testing.T) {
 			t.Errorf("%s: got the risks %q", name, risks)
 		}
 	}
+}
+
+// note gets a text of the size that its message says.
+type note struct{ sharding.Movable[string] }
+
+func (n *note) Receive(_ *actor.Context[time.Duration], size time.Duration) error {
+	n.State = strings.Repeat("x", int(size))
+	return nil
+}
+
+func TestStopChecksAddUpTheStates(t *testing.T) {
+	notes := actor.NewKind("note", func(string) actor.Behavior[time.Duration] { return new(note) })
+	runNodes(t, 3, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(notes)}}
+	}, nil, func(r *rig) {
+		time.Sleep(10 * time.Second) // until the slots have their homes
+		for i, n := 0, 0; n < 30; i++ {
+			if id := fmt.Sprint(i); sharding.Home(r.Node(1), notes.Name, id) == r.Address(1) {
+				sharding.Ref(r.Node(1), notes, id).Tell(100 << 10)
+				n++
+			}
+		}
+		time.Sleep(time.Second)
+		for name, c := range map[string]struct {
+			second, third uint64 // limits in MiB, of which 60% are in use
+			fits          bool
+		}{
+			"too little room":                {4, 4, false},
+			"room on both together":          {6, 6, true}, // but not for its whole heap
+			"room for the whole heap":        {4, 400, true},
+			"a node that has no known limit": {4, 0, true},
+		} {
+			for i, limit := range []uint64{100, c.second, c.third} {
+				r.Node(i+1).System().ServiceHandle().Memory().Set(limit<<20*6/10, limit<<20)
+			}
+			for _, q := range []struct {
+				at           int
+				method, path string
+			}{{1, "GET", "/safe-to-stop"}, {2, "GET", "/safe-to-stop?member=n1:1"}, {1, "POST", "/leave?dry-run=true"}} {
+				status, text := r.ask(q.at, q.method, q.path, nil)
+				if objects := strings.Contains(text, "would lose states"); objects == c.fits || c.fits && status != http.StatusOK {
+					r.T.Errorf("%s: %s: got %d %s", name, q.path, status, text)
+				}
+			}
+		}
+	})
 }

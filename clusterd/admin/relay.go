@@ -38,10 +38,14 @@ type (
 		Token  string // the header Authorization
 		// CheckNames makes the member look up the names that it needs, before it handles the request.
 		CheckNames bool
+		// MeasureStates asks for BytesToMove.
+		MeasureStates bool
 	}
 	relayedResponse struct {
 		Status int
 		Body   json.RawMessage
+		// BytesToMove is how much memory the member's in-memory entities need on other nodes.
+		BytesToMove uint64
 		// NamesChecked confirms CheckNames. Only nodes of release 510fe830 read it.
 		NamesChecked bool
 	}
@@ -183,7 +187,11 @@ func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([
 	case !json.Valid(w.body.Bytes()): // ServeMux has replied with a plain-text error
 		w = badGateway("that node does not support this request; it may run a different release")
 	}
-	return json.Marshal(relayedResponse{Status: w.status, Body: w.body.Bytes(), NamesChecked: q.CheckNames})
+	a := relayedResponse{Status: w.status, Body: w.body.Bytes(), NamesChecked: q.CheckNames}
+	if q.MeasureStates {
+		a.BytesToMove = h.bytesToMove(ctx, h.node.Self().Address)
+	}
+	return json.Marshal(a)
 }
 
 func badGateway(why string) *recorder {

@@ -31,7 +31,7 @@ func (m *monitor) report() adminapi.Report {
 	r := adminapi.Report{
 		Address: self.Address, Kinds: kindsOf(n), WaitingMessages: sharding.Stats(n).Waiting,
 		Moves: movesOf(n), DeadLetters: deadLettersByReason(m.deadLetters()), Traffic: trafficOf(n), Store: storeOf(n),
-		Database: databaseOf(n), Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: memoryOf(n),
+		Database: databaseOf(n), Ring: ringOf(n), ReplicatedFault: data.StoreFault, Release: release(), Memory: memoryOf(n), Heap: heapOf(n),
 	}
 	r.QueuedMessages = backlogOf(n).Queued
 	if e, ok := otherCluster(n); ok {

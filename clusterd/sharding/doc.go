@@ -49,6 +49,12 @@
 // subscriptions and children. If this leaves a node with less than half its share of a kind's entities,
 // pandoctl status has the warning node_underused.
 //
+// A node refuses states that would fill its heap beyond 90% of its limit; see actor.System. Those entities stay
+// where they are, until the members change again. A leaving node offers them to every other host instead. If none has
+// room, a saved entity is saved and stops, as in a passivation. Any other loses its state, and the leave returns an
+// error. Queued messages move in any case, and start their entity. A leave also returns an error if a node crashes
+// during it with states that it has taken over, unless those are saved.
+//
 // An entity that is slow to stop delays the other entities of its slot by a few seconds. They then
 // continue on the old node until it has stopped, or move ahead of it if the node is leaving. A move
 // also waits up to five seconds for work started with actor.Go.

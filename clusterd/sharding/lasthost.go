@@ -28,7 +28,7 @@ var (
 // move there. It runs on its own goroutine.
 func (s *service) FinishWork(ctx context.Context) {
 	s.stopsGracefully.Store(true)
-	s.tokens.ClearSnapshotError() // earlier moves are not part of the leave
+	s.tokens.BeginLeave()
 	for began := time.Now(); s.awaitsSuccessor(time.Since(began) < joinGrace); {
 		select {
 		case <-time.After(successorPoll):
@@ -59,7 +59,7 @@ func (s *service) HandOffError() error {
 	if !s.stopsGracefully.Load() {
 		return nil
 	}
-	errs := []error{s.tokens.SnapshotError(), s.tokens.ChildrenError(), s.last.err}
+	errs := []error{s.tokens.SnapshotError(), s.tokens.LeaveError(), s.tokens.ChildrenError(), s.last.err}
 	if s.tokens.TimedOut() || s.unconfirmed.Load() {
 		errs = append(errs, errUnconfirmed)
 	}

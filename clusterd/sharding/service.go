@@ -80,7 +80,7 @@ func newService(n node) (*service, error) {
 
 func (s *service) ensureMachine() *placement.Machine {
 	if s.machine == nil {
-		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves}
+		cfg := placement.Config{Self: s.self(), Kinds: s.tokens.Kinds(), Moves: s.settings.Moves, Fits: s.tokens.Fits}
 		if r := s.settings.Rebalance; r > 0 {
 			cfg.Rebalance = max(r, loadPeriod)
 		}

@@ -10,7 +10,7 @@ import (
 )
 
 // Action is something for the shell to do, in order: one of [Run], [Release],
-// [Detach], [Forward], [Settle], [Drop], [Route], [Progress].
+// [Detach], [Forward], [Settle], [Discard], [Drop], [Route], [Progress].
 type Action interface{ action() }
 
 // The actions.
@@ -41,9 +41,10 @@ type (
 
 	// Forward tells the shell that To holds the slots now and gets their buffered messages.
 	Forward struct {
-		Kind  string
-		Slots *slotset.Set
-		To    member.Node
+		Kind      string
+		Slots     *slotset.Set
+		To        member.Node
+		HadStates bool // states have moved with the slots
 	}
 
 	// Route tells the shell that the slots are at To, or on their way there. To is zero if their

@@ -11,16 +11,18 @@ import (
 // incomingHandOff is a hand-off to this node. It collects the parts, and then lasts until the
 // sender confirms with [HandOffDone].
 type incomingHandOff struct {
-	from     member.Node
-	id       uint64
-	kind     *tokens
-	plan     uint32
-	epoch    Epoch
-	slots    *slotset.Set
-	parts    [][]byte
-	missing  int
-	complete bool
-	timer    retryTimer // resends the final acknowledgement
+	from       member.Node
+	id         uint64
+	kind       *tokens
+	plan       uint32
+	epoch      Epoch
+	slots      *slotset.Set
+	parts      [][]byte
+	missing    int
+	stateBytes int // an estimate for all parts
+	complete   bool
+	refused    bool       // it is complete, and the tokens have stayed with the sender
+	timer      retryTimer // resends the final acknowledgement
 }
 
 // maxParts bounds the parts of one hand-off, maxIncoming the hand-offs that
@@ -52,11 +54,19 @@ func (m *Machine) handlePart(now time.Time, from member.Node, b Part) error {
 		if len(m.incoming) >= maxIncoming {
 			return ErrLimit
 		}
+		fits := m.hasRoomFor(b)
+		if !fits && !b.Refusable {
+			return ErrLimit // the sender retries until there is room, or its leave fails
+		}
 		a = &incomingHandOff{
 			from: from, id: b.ID, kind: k, plan: b.Plan, epoch: b.Epoch, slots: b.Slots,
-			parts: make([][]byte, b.Count), missing: int(b.Count),
+			parts: make([][]byte, b.Count), missing: int(b.Count), stateBytes: b.stateBytes(),
 		}
 		m.incoming = append(m.incoming, a)
+		if !fits {
+			m.refuse(now, a)
+			return nil
+		}
 	}
 	return m.storePart(now, a, b)
 }
@@ -123,7 +133,7 @@ func (m *Machine) install(now time.Time, a *incomingHandOff) {
 }
 
 func (a *incomingHandOff) sendAck(now time.Time, m *Machine) {
-	m.send(a.from, PartAck{ID: a.id, All: true})
+	m.send(a.from, PartAck{ID: a.id, All: true, Refused: a.refused})
 	a.timer.backOff(now, m.cfg.Retry)
 }
 

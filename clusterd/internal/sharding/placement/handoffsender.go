@@ -25,6 +25,8 @@ type outgoingHandOff struct {
 	inflight  []inflightPart // oldest first
 	window    *window
 	timer     retryTimer
+	required  bool          // see [Part.Required]
+	refusedBy []member.Node // the hosts that had no memory for the states, in order
 }
 
 // inflightPart is a part that was sent and not acknowledged.
@@ -34,7 +36,7 @@ type inflightPart struct {
 }
 
 // startHandOffs sends stopped slots to their owners: one hand-off for each owner and epoch.
-func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slotset.Set, states []SlotState) {
+func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slotset.Set, states []SlotState, required bool) {
 	type batch struct {
 		to    member.Node
 		epoch Epoch
@@ -57,22 +59,26 @@ func (m *Machine) startHandOffs(now time.Time, k *tokens, s *slotset.Set, states
 		batches[b].AddRange(first, last)
 	}
 	for _, b := range order {
-		m.nextID++
-		t := &outgoingHandOff{
-			id: m.nextID, to: b.to, kind: k, plan: k.table.planNumber, epoch: b.epoch,
-			slots: batches[b], states: filterStates(states, batches[b]),
-		}
-		t.encoded = encodeStates(t.states)
-		t.partSize = max(partSize, len(t.encoded)/maxParts+1)
-		t.partCount = max(1, (len(t.encoded)+t.partSize-1)/t.partSize)
-		t.window = m.windowTo(t.to)
-		m.outgoing = append(m.outgoing, t)
-		k.inTransit += t.slots.Len()
-		for first, last := range t.slots.Ranges() {
-			k.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // the router is updated only after the acknowledgement
-		}
+		m.addHandOff(&outgoingHandOff{
+			to: b.to, kind: k, plan: k.table.planNumber, epoch: b.epoch,
+			slots: batches[b], states: filterStates(states, batches[b]), required: required,
+		})
 	}
 	m.sendParts(now)
+}
+
+// addHandOff puts tokens in transit. The next call of sendParts begins to send them.
+func (m *Machine) addHandOff(t *outgoingHandOff) {
+	m.nextID++
+	t.id, t.encoded = m.nextID, encodeStates(t.states)
+	t.partSize = max(partSize, len(t.encoded)/maxParts+1)
+	t.partCount = max(1, (len(t.encoded)+t.partSize-1)/t.partSize)
+	t.window = m.windowTo(t.to)
+	m.outgoing = append(m.outgoing, t)
+	t.kind.inTransit += t.slots.Len()
+	for first, last := range t.slots.Ranges() {
+		t.kind.table.merge(Span{first, last, t.to, t.epoch}, &m.view) // the router is updated only after the acknowledgement
+	}
 }
 
 // sendParts sends parts for the first time, as many as the windows allow, oldest hand-off first.
@@ -122,7 +128,7 @@ func (t *outgoingHandOff) scheduleRetry(now time.Time, m *Machine) {
 func (t *outgoingHandOff) sendPart(m *Machine, i int) {
 	m.send(t.to, Part{
 		ID: t.id, Kind: t.kind.name, Plan: t.plan, Epoch: t.epoch, Slots: t.slots,
-		Index: uint32(i), Count: uint32(t.partCount), Data: t.partData(i),
+		Index: uint32(i), Count: uint32(t.partCount), Data: t.partData(i), Refusable: true, Required: t.required,
 	})
 }
 
@@ -166,8 +172,12 @@ func (m *Machine) handlePartAck(now time.Time, from member.Node, b PartAck) erro
 	}
 	m.outgoing = slices.Delete(m.outgoing, i, i+1)
 	t.kind.inTransit -= t.slots.Len()
-	m.emit(Route{Kind: t.kind.name, Slots: t.slots, To: t.to, Epoch: t.epoch})
-	m.emit(Forward{Kind: t.kind.name, Slots: t.slots, To: t.to})
+	if b.Refused {
+		m.takeBack(now, t)
+	} else {
+		m.emit(Route{Kind: t.kind.name, Slots: t.slots, To: t.to, Epoch: t.epoch})
+		m.emit(Forward{Kind: t.kind.name, Slots: t.slots, To: t.to, HadStates: len(t.states) > 0})
+	}
 	m.send(from, HandOffDone{ID: b.ID})
 	m.sendParts(now)
 	m.adaptMoveLimit(now, t)

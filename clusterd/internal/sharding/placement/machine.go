@@ -31,6 +31,10 @@ type Config struct {
 	// Rebalance is the minimum interval at which the coordinator rebalances by load. 0 disables that.
 	Rebalance time.Duration
 
+	// Fits reports whether this node has memory for size bytes of moving states, beside those that it has promised to
+	// take. If it is nil, all fit.
+	Fits func(size, promised int) bool
+
 	// sameEpoch is a rule switch for tests: a slot that resumes here keeps its epoch.
 	sameEpoch bool
 }
@@ -89,7 +93,7 @@ func New(cfg Config) *Machine {
 	return m
 }
 
-// Input is one of [View], [Packet], [Stopped], [Stalled], [Settled], [Hurry], [Usage], [Pins], [Refused].
+// Input is one of [View], [Packet], [Stopped], [Discarded], [Stalled], [Settled], [Hurry], [Usage], [Pins], [Refused].
 type Input interface{ input() }
 
 // Stopped reports that all entities in some slots of a [Release] have stopped, and carries their
@@ -118,7 +122,9 @@ func (m *Machine) step(now time.Time, in Input) error {
 	case Packet:
 		return m.receive(now, in)
 	case Stopped:
-		return m.handleStopped(now, in)
+		return m.handleStopped(now, in, false)
+	case Discarded:
+		return m.handleStopped(now, Stopped(in), true)
 	case Stalled:
 		return m.handleStalled(in)
 	case Settled:
@@ -264,7 +270,7 @@ func (m *Machine) enterView(now time.Time, v View) error {
 	m.resendHandOffs(now)
 	for _, t := range back {
 		t.kind.stopping.Subtract(t.slots)
-		m.handOffOrResume(now, t.kind, t.slots, t.states)
+		m.handOffOrResume(now, t.kind, t.slots, t.states, t.required)
 	}
 	m.markDirty(m.tables...)
 	if self := m.view.Find(m.cfg.Self); self != nil && self.Status != member.Up && m.leavingSince.IsZero() {
@@ -338,8 +344,8 @@ func (m *Machine) resendHandOffs(now time.Time) {
 	}
 }
 
-// handleStopped hands off or resumes the slots whose entities have stopped.
-func (m *Machine) handleStopped(now time.Time, in Stopped) error {
+// handleStopped hands off or resumes the slots whose entities have stopped. required is [Part.Required].
+func (m *Machine) handleStopped(now time.Time, in Stopped, required bool) error {
 	k := m.kind(in.Kind)
 	if k == nil {
 		return ErrKind
@@ -351,7 +357,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 	}
 	k.stopping.Subtract(s)
 	k.stalled.Subtract(s)
-	m.handOffOrResume(now, k, s, in.States)
+	m.handOffOrResume(now, k, s, in.States, required)
 	m.releaseNext(k) // dropped and resumed slots no longer count against the move limit
 	return nil
 }
@@ -359,7 +365,7 @@ func (m *Machine) handleStopped(now time.Time, in Stopped) error {
 // handOffOrResume decides on stopped slots. It hands off those that the view's plan assigns
 // elsewhere and resumes the rest. Without a plan, or during shutdown, all resume. If no member may
 // own the kind, this node cannot be Up, and the tokens are dropped.
-func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slotset.Set, states []SlotState) {
+func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slotset.Set, states []SlotState, required bool) {
 	away := new(slotset.Set)
 	if m.hasPlan(k.table) && !m.view.Shutdown {
 		if !m.view.Hosted(k.name) {
@@ -374,19 +380,24 @@ func (m *Machine) handOffOrResume(now time.Time, k *tokens, s *slotset.Set, stat
 	stay := s.Clone()
 	stay.Subtract(away)
 	if !stay.Empty() {
-		// A removed receiver may have run them under the last epoch, so they get a new one.
-		for slot := range stay.Slots() {
-			if !m.cfg.sameEpoch {
-				k.epoch[slot] = k.epoch[slot].next(m.view.Number)
-			}
-		}
-		k.held.Union(stay)
-		m.routeToSelf(k, stay)
-		m.emit(Run{Kind: k.name, Slots: stay.Clone(), States: filterStates(states, stay)})
+		m.resume(k, stay, filterStates(states, stay))
 	}
 	if !away.Empty() {
-		m.startHandOffs(now, k, away, states)
+		m.startHandOffs(now, k, away, states, required)
 	}
+}
+
+// resume runs stopped slots here again. A removed receiver may have run them under the last epoch, so they get a
+// new one.
+func (m *Machine) resume(k *tokens, s *slotset.Set, states []SlotState) {
+	for slot := range s.Slots() {
+		if !m.cfg.sameEpoch {
+			k.epoch[slot] = k.epoch[slot].next(m.view.Number)
+		}
+	}
+	k.held.Union(s)
+	m.routeToSelf(k, s)
+	m.emit(Run{Kind: k.name, Slots: s.Clone(), States: states})
 }
 
 // receive handles a message from another machine.

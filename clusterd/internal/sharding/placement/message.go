@@ -99,13 +99,17 @@ type (
 		Index uint32 // of this part, from 0
 		Count uint32 // of parts, at least 1
 		Data  []byte // this part of the packed state
+
+		Refusable bool // the sender understands [PartAck.Refused]
+		Required  bool // the sender has discarded the states, so the receiver must accept the rest
 	}
 
 	// PartAck acknowledges a part, or with All the whole hand-off.
 	PartAck struct {
-		ID    uint64
-		Index uint32
-		All   bool
+		ID      uint64
+		Index   uint32
+		All     bool
+		Refused bool // the receiver has no memory for the states, and will never take these tokens
 	}
 
 	// HandOffDone tells the receiver of a hand-off that its sender has let go.

@@ -49,6 +49,9 @@ type sim struct {
 
 	sameEpoch bool // of all machines: what goes wrong is a panic then
 
+	fullChance float64        // that a receiver has no memory for a hand-off
+	overflows  map[string]int // how often that has happened, and how often states were discarded
+
 	refusals map[uint64]int // by view; each may leave half of an exchange by load undone
 }
 
@@ -147,7 +150,7 @@ func (s *sim) start(address string, kinds ...string) *simNode {
 	for _, kind := range kinds {
 		n.values[kind], n.stopped[kind] = map[uint16]int{}, new(slotset.Set)
 	}
-	n.m = New(Config{Self: n.Node, Kinds: kinds, Limit: 2 << 20, Moves: s.moves, Rebalance: time.Second, sameEpoch: s.sameEpoch})
+	n.m = New(Config{Self: n.Node, Kinds: kinds, Limit: 2 << 20, Moves: s.moves, Rebalance: time.Second, sameEpoch: s.sameEpoch, Fits: s.fits})
 	s.nodes = append(s.nodes, n)
 	return n
 }
@@ -326,6 +329,8 @@ func (s *sim) do(n *simNode, a Action) {
 			}
 		})
 	case Forward:
+	case Discard:
+		s.discard(n, a)
 	case Drop:
 		for slot := range a.Slots.Slots() {
 			delete(n.values[a.Kind], slot)

@@ -147,6 +147,9 @@ func (e *entity) InvokeSystemMessage(msg any) {
 	case inspectSignal:
 		msg <- e.readContents()
 		return
+	case measureSignal:
+		msg <- e.stateSize()
+		return
 	case saverSignal:
 		msg()
 		return

@@ -28,10 +28,14 @@ func (t *Tokens) Apply(a placement.Action) *placement.Stopped {
 	case placement.Detach:
 		t.handleDetach(a)
 	case placement.Forward:
+		t.noteReceiver(a)
 		t.handleForward(a)
+	case placement.Discard:
+		t.handleDiscard(a)
 	case placement.Settle:
 		t.handleSettle(a)
 	case placement.Drop:
+		t.noteDrop(a)
 		t.kinds[a.Kind].countDropped(a.States)
 		t.dropSlots(a.Kind, a.Slots)
 	}

@@ -64,6 +64,7 @@ func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
 // setInspector records the entity's current behavior, which may be nil. The kind holds it, so that only
 // entities with an inspector pay for the reference.
 func (e *entity) setInspector(behavior any) {
+	e.queue.behavior = behavior
 	if i, ok := behavior.(Inspector); ok {
 		e.queue.slot.host.inspectors.Store(e, i)
 	} else {

@@ -3,7 +3,8 @@ package router
 import "fmt"
 
 // Near its memory limit, a node starts no further in-memory entities, and refuses new messages for those with
-// a backlog. It accepts whatever a move brings. A durable shard applies the limit in [Home.HasRoom].
+// a backlog. It accepts the mailboxes of moving entities, and their states up to [Tokens.Fits].
+// A durable shard applies the limit in [Home.HasRoom].
 
 var (
 	errNoMemoryToQueue = fmt.Errorf("%w: the entity has a backlog, and the node is near its memory limit", ErrFull)

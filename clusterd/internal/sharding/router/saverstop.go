@@ -82,6 +82,8 @@ func (s *saver) end() {
 	case c.err != nil:
 		if !handsOver {
 			s.reportLoss(c.err)
+		} else if e.tokens.isStopping() {
+			s.kind.movedWrites.begin(e.queue.id)(true) // only the snapshot has the changes
 		}
 	case changed || !handsOver && s.hasOptionalWrite(c):
 		w := s.begin(c)
@@ -127,6 +129,10 @@ func (s *saver) writeLast(w Write, hasChanges, moved bool) (done chan struct{}) 
 	t, done := s.entity.tokens, make(chan struct{})
 	ctx := t.waits.Load().ctx
 	t.Running.Add(1)
+	end := func(bool) {}
+	if hasChanges && !w.Last {
+		end = s.kind.movedWrites.begin(s.entity.queue.id)
+	}
 	go func() {
 		defer t.countEnded()
 		defer close(done)
@@ -134,7 +140,9 @@ func (s *saver) writeLast(w Write, hasChanges, moved bool) (done chan struct{}) 
 			s.writeOptional(ctx, w)
 			return
 		}
-		switch err := s.writeUntilCommitted(ctx, w); {
+		err := s.writeUntilCommitted(ctx, w)
+		end(err != nil && !errors.Is(err, ErrReplaced) && t.isStopping())
+		switch {
 		case errors.Is(err, ErrReplaced):
 			if w.Last { // otherwise the successor has written
 				s.logReplaced()

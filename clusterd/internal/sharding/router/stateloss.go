@@ -45,9 +45,6 @@ func (e *entity) noteSnapshotError(err error) {
 	}
 }
 
-// ClearSnapshotError forgets the error of [Tokens.SnapshotError]. Any goroutine may call it.
-func (t *Tokens) ClearSnapshotError() { t.snapshotErr.Store(nil) }
-
 // SnapshotError returns the first error that has cost a moving entity its state, or nil. Any goroutine may call it.
 func (t *Tokens) SnapshotError() error {
 	if err := t.snapshotErr.Load(); err != nil {

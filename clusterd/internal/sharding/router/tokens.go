@@ -48,6 +48,7 @@ type Tokens struct {
 	watchdog      watchdog
 	failedStarts  failedStarts
 	children      childrenInLeave
+	losses        leaveLosses
 	awaitingWrite atomic.Int32          // see [saver.awaitLastWrite]
 	snapshotErr   atomic.Pointer[error] // see [Tokens.SnapshotError]
 
@@ -128,6 +129,7 @@ type Options struct {
 
 	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with the same state
 	Prepare    func(behavior any) error // is called with each new behavior, and may refuse it; optional
+	Measure    func(behavior any) int   // returns the size of a running behavior's state in bytes, or 0; optional
 	Saving     *Saving                  // nil unless the entities keep a stored copy
 }
 
@@ -150,6 +152,7 @@ type kind struct {
 	refused        atomic.Uint64
 	discardsTimers atomic.Bool // passivation has discarded a timer
 	unsaved        unsavedSet
+	movedWrites    movedWrites
 	optionalWrites chan struct{} // a semaphore; see [saver.writeOptional]
 	lostSave       atomic.Bool   // a last save has failed while the node was stopping
 
@@ -171,6 +174,7 @@ type kind struct {
 
 // SetView stores the active view.
 func (t *Tokens) SetView(v *View) {
+	t.noteCrashes(v)
 	t.view.Store(v)
 	t.links.prune(v)
 }

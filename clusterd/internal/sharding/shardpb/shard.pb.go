@@ -1052,6 +1052,8 @@ type Part struct {
 	Count         uint32                 `protobuf:"varint,6,opt,name=count,proto3" json:"count,omitempty"`
 	Data          []byte                 `protobuf:"bytes,7,opt,name=data,proto3" json:"data,omitempty"`
 	Plan          uint32                 `protobuf:"varint,8,opt,name=plan,proto3" json:"plan,omitempty"`
+	Refusable     bool                   `protobuf:"varint,9,opt,name=refusable,proto3" json:"refusable,omitempty"` // the sender understands Got.refused
+	Required      bool                   `protobuf:"varint,10,opt,name=required,proto3" json:"required,omitempty"`  // the receiver must accept the hand-off, even without memory
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1142,12 +1144,27 @@ func (x *Part) GetPlan() uint32 {
 	return 0
 }
 
+func (x *Part) GetRefusable() bool {
+	if x != nil {
+		return x.Refusable
+	}
+	return false
+}
+
+func (x *Part) GetRequired() bool {
+	if x != nil {
+		return x.Required
+	}
+	return false
+}
+
 // Got acknowledges a Part, or the whole hand-off.
 type Got struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Index         uint32                 `protobuf:"varint,2,opt,name=index,proto3" json:"index,omitempty"`
 	All           bool                   `protobuf:"varint,3,opt,name=all,proto3" json:"all,omitempty"`
+	Refused       bool                   `protobuf:"varint,4,opt,name=refused,proto3" json:"refused,omitempty"` // with all: the receiver has no memory for the states, and the tokens stay with the sender
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1199,6 +1216,13 @@ func (x *Got) GetIndex() uint32 {
 func (x *Got) GetAll() bool {
 	if x != nil {
 		return x.All
+	}
+	return false
+}
+
+func (x *Got) GetRefused() bool {
+	if x != nil {
+		return x.Refused
 	}
 	return false
 }
@@ -1920,7 +1944,7 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05slots\x18\x02 \x01(\fR\x05slots\"\x1c\n" +
 	"\x06Issued\x12\x12\n" +
-	"\x04kind\x18\x01 \x01(\tR\x04kind\"\xaa\x01\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\"\xe4\x01\n" +
 	"\x04Part\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x14\n" +
@@ -1929,11 +1953,15 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x05index\x18\x05 \x01(\rR\x05index\x12\x14\n" +
 	"\x05count\x18\x06 \x01(\rR\x05count\x12\x12\n" +
 	"\x04data\x18\a \x01(\fR\x04data\x12\x12\n" +
-	"\x04plan\x18\b \x01(\rR\x04plan\"=\n" +
+	"\x04plan\x18\b \x01(\rR\x04plan\x12\x1c\n" +
+	"\trefusable\x18\t \x01(\bR\trefusable\x12\x1a\n" +
+	"\brequired\x18\n" +
+	" \x01(\bR\brequired\"W\n" +
 	"\x03Got\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05index\x18\x02 \x01(\rR\x05index\x12\x10\n" +
-	"\x03all\x18\x03 \x01(\bR\x03all\"\x16\n" +
+	"\x03all\x18\x03 \x01(\bR\x03all\x12\x18\n" +
+	"\arefused\x18\x04 \x01(\bR\arefused\"\x16\n" +
 	"\x04Done\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"7\n" +
 	"\x05Leave\x12.\n" +

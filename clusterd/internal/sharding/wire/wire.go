@@ -53,10 +53,10 @@ func encode(m placement.Message) *shardpb.Packet {
 	case placement.Part:
 		p.Body = &shardpb.Packet_Part{Part: &shardpb.Part{
 			Id: b.ID, Kind: b.Kind, Epoch: uint64(b.Epoch), Slots: encodeSet(b.Slots),
-			Index: b.Index, Count: b.Count, Data: b.Data, Plan: b.Plan,
+			Index: b.Index, Count: b.Count, Data: b.Data, Plan: b.Plan, Refusable: b.Refusable, Required: b.Required,
 		}}
 	case placement.PartAck:
-		p.Body = &shardpb.Packet_Got{Got: &shardpb.Got{Id: b.ID, Index: b.Index, All: b.All}}
+		p.Body = &shardpb.Packet_Got{Got: &shardpb.Got{Id: b.ID, Index: b.Index, All: b.All, Refused: b.Refused}}
 	case placement.HandOffDone:
 		p.Body = &shardpb.Packet_Done{Done: &shardpb.Done{Id: b.ID}}
 	case placement.Leave:
@@ -140,9 +140,10 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 		return placement.Part{
 			ID: b.Part.GetId(), Kind: b.Part.GetKind(), Epoch: placement.Epoch(b.Part.GetEpoch()), Slots: d.set(b.Part.GetSlots()),
 			Index: b.Part.GetIndex(), Count: b.Part.GetCount(), Data: b.Part.GetData(), Plan: b.Part.GetPlan(),
+			Refusable: b.Part.GetRefusable(), Required: b.Part.GetRequired(),
 		}
 	case *shardpb.Packet_Got:
-		return placement.PartAck{ID: b.Got.GetId(), Index: b.Got.GetIndex(), All: b.Got.GetAll()}
+		return placement.PartAck{ID: b.Got.GetId(), Index: b.Got.GetIndex(), All: b.Got.GetAll(), Refused: b.Got.GetRefused()}
 	case *shardpb.Packet_Done:
 		return placement.HandOffDone{ID: b.Done.GetId()}
 	case *shardpb.Packet_Leave:

@@ -2,6 +2,7 @@ package movetest
 
 import (
 	"errors"
+	"fmt"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -58,8 +59,8 @@ func TestSubscriptionIsNotDoubledAfterCrashOfNewHome(t *testing.T) {
 			tellReaders(k, kind, ids, "set") // the crash may also have ended a subscription
 			time.Sleep(2 * time.Second)
 		})
-		if err := <-left; err != nil {
-			k.T.Errorf("leave: %v", err)
+		if err := <-left; fmt.Sprint(err) != "sharding: entity states are lost, because n4:1 crashed during the leave, after it had taken them over" {
+			k.T.Errorf("leave: got %v, want only the loss of the states", err)
 		}
 		expectAll(k, kind, ids, sent, "their last quote")
 		if n := repeats.Load(); n > 0 {

@@ -25,6 +25,10 @@ import (
 const filesVariable = "OVERLOADTEST_FILES"
 
 func TestMain(m *testing.M) {
+	if address := os.Getenv(pageNodeVariable); address != "" {
+		runPageNode(address)
+		return
+	}
 	files, err := strconv.ParseUint(os.Getenv(filesVariable), 10, 64)
 	if err != nil {
 		os.Exit(m.Run())

@@ -98,7 +98,7 @@ func TestMemoryLimitAcceptsMovedStatesAndMailboxes(t *testing.T) {
 			sharding.Ref(k.Node(1), clickers, ids[0]).Tell(10)
 		}
 		time.Sleep(time.Second)
-		k.Node(1).System().ServiceHandle().Memory().Set(100, 100)
+		k.Node(1).System().ServiceHandle().Memory().Set(89<<20, 100<<20)
 		k.Node(2).System().ServiceHandle().Memory().Set(100, 100)
 		if err := k.Node(2).Leave(k.T.Context()); err != nil {
 			k.T.Fatal(err)

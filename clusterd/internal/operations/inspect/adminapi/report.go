@@ -25,6 +25,8 @@ type Report struct {
 
 	Release string `json:"release,omitempty"` // version of Pando's module
 	Memory  Memory `json:"memory"`
+	// Heap is set if the node knows a limit for its heap.
+	Heap *Heap `json:"heap,omitempty"`
 	// Database is set if the node stores typed entities in an external database. Kinds then counts only
 	// the cached ones.
 	Database *Database `json:"database,omitempty"`
@@ -82,10 +84,16 @@ type Database struct {
 
 // Memory compares the memory that a process cannot give back with the limit that it is closest to:
 // either its anonymous memory with the size of its container or machine, which is known on Linux
-// only, or its live heap with GOMEMLIMIT or the default that replaces it.
+// only, or its live heap with what GOMEMLIMIT, or the default that replaces it, leaves for the heap.
 type Memory struct {
 	Used  uint64 `json:"used_bytes"`
 	Limit uint64 `json:"limit_bytes"` // 0 if no limit is known
+}
+
+// Heap bounds the memory that a node's in-memory entities need elsewhere, and what it can take over from others.
+type Heap struct {
+	Live uint64 `json:"live_bytes"`
+	Room uint64 `json:"room_bytes"` // beyond this, the node refuses moving states
 }
 
 // Traffic counts the messages and bytes that a node has exchanged with other nodes since it
