@@ -137,7 +137,9 @@ func (r *routine) prepareLeave(i int) (leave func()) {
 	r.audit.expectLeave(p.name, r.Address(i))
 	return func() {
 		began := time.Now()
-		if err := errors.Join(p.node.Close(), p.node.Err()); err != nil && r.audit.excuseLeave(err) {
+		if err := errors.Join(p.node.Close(), p.node.Err()); err != nil && r.audit.blamesOnlyCrash(err) {
+			r.logf("node %d has lost states in the crash: %v", i, err)
+		} else if err != nil && r.audit.excuseLeave(err) {
 			r.logf("node %d has run out of time: %v", i, err)
 		} else if err != nil {
 			r.T.Errorf("node %d has not left gracefully, after %v: %v", i, time.Since(began), err)

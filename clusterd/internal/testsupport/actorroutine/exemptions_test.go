@@ -53,6 +53,15 @@ func (a *audit) expectOverwork(names []string) {
 	a.exempt.overworked = names
 }
 
+// blamesOnlyCrash reports whether the error of a leave says no more than that the crashed node had taken over states.
+func (a *audit) blamesOnlyCrash(err error) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.exempt.crash && !slices.ContainsFunc(strings.Split(err.Error(), "\n"), func(line string) bool {
+		return !strings.HasSuffix(line, a.exempt.failedNode.Address()+" crashed during the leave, after it had taken them over")
+	})
+}
+
 // excuseLeave reports whether a leave may end with err, and records that it has.
 func (a *audit) excuseLeave(err error) bool {
 	a.mu.Lock()
