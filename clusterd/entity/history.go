@@ -32,8 +32,13 @@ func (r Record[V]) Cursor() Cursor {
 // If an event is not declared or cannot be decoded, History yields a record without a value together with
 // an error, and continues. Any other error comes with the zero record, and ends the sequence.
 func (k *Kind[S]) History(ctx context.Context, via Caller, id string) iter.Seq2[Record[any], error] {
-	return k.decl.records(ctx, via, id, func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
-		return c.VisibleHistory(ctx, k.decl.stored, id, yield)
+	return k.decl.visibleRecords(ctx, via, id)
+}
+
+//go:noinline
+func (d *kindDecl) visibleRecords(ctx context.Context, via Caller, id string) iter.Seq2[Record[any], error] {
+	return d.records(ctx, via, id, func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
+		return c.VisibleHistory(ctx, d.stored, id, yield)
 	})
 }
 
@@ -51,8 +56,13 @@ func (k *Kind[S]) HistoryAfter(ctx context.Context, via Caller, id string, after
 // Any error ends the sequence: also a denial, an event that is not declared or cannot be decoded, and
 // [ErrRetryable] once ctx has ended or via has stopped.
 func (k *Kind[S]) Follow(ctx context.Context, via Caller, id string, after Cursor) iter.Seq2[Record[any], error] {
+	return k.decl.follow(ctx, via, id, after)
+}
+
+//go:noinline
+func (d *kindDecl) follow(ctx context.Context, via Caller, id string, after Cursor) iter.Seq2[Record[any], error] {
 	return func(yield func(Record[any], error) bool) {
-		for r, err := range k.decl.recordsAfter(ctx, via, id, after, true) {
+		for r, err := range d.recordsAfter(ctx, via, id, after, true) {
 			if !yield(r, err) || err != nil {
 				return
 			}
@@ -60,6 +70,7 @@ func (k *Kind[S]) Follow(ctx context.Context, via Caller, id string, after Curso
 	}
 }
 
+//go:noinline
 func (d *kindDecl) recordsAfter(ctx context.Context, via Caller, id string, after Cursor, follow bool) iter.Seq2[Record[any], error] {
 	return d.records(ctx, via, id, func(c *caller.Caller, yield func(*durablepb.FeedEntry) bool) *durablepb.Outcome {
 		if d.history == 0 {

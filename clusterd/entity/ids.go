@@ -21,6 +21,7 @@ func (k *Kind[S]) IDs(ctx context.Context, via Caller, prefix string) iter.Seq2[
 	return k.decl.ids(ctx, via, prefix)
 }
 
+//go:noinline
 func (d *kindDecl) ids(ctx context.Context, via Caller, prefix string) iter.Seq2[string, error] {
 	return func(yield func(string, error) bool) {
 		failure := caller.Of(via.System()).IDs(ctx, d.stored, prefix, "", func(id string) bool { return yield(id, nil) })
