@@ -37,7 +37,7 @@ type (
 // shelf is a program with one map. Its methods use the entity "a".
 type shelf[K entity.MapKey, V any] struct {
 	entity.Map[K, V, int]
-	*shard
+	shard  *shard // not embedded, which would compile its methods again for each K and V
 	kind   *entity.Kind[int]
 	change entity.Command[int, int]
 	look   entity.Query[int, string, int]
@@ -72,34 +72,34 @@ func (m *shelf[K, V]) script(f func(*shelfTurn)) int {
 }
 
 func (m *shelf[K, V]) try(f func(*shelfTurn)) error {
-	return m.change.Call(m.soon(), m, "a", m.script(f))
+	return m.change.Call(m.shard.soon(), m.shard, "a", m.script(f))
 }
-func (m *shelf[K, V]) do(f func(*shelfTurn)) { m.Helper(); m.must(m.try(f)) }
+func (m *shelf[K, V]) do(f func(*shelfTurn)) { m.shard.Helper(); m.shard.must(m.try(f)) }
 
 func (m *shelf[K, V]) put(key K, value V) error {
 	return m.try(func(c *shelfTurn) { m.Put(c, key, value) })
 }
 
 func (m *shelf[K, V]) query(f func(*shelfView) string) (string, error) {
-	return m.look.Call(m.soon(), m, "a", m.views.add(f))
+	return m.look.Call(m.shard.soon(), m.shard, "a", m.views.add(f))
 }
 
 func (m *shelf[K, V]) contents(v *shelfView) string {
 	page := m.Page(v, entity.Span[K]{})
-	equal(m, "Len", m.Len(v), len(page))
+	equal(m.shard, "Len", m.Len(v), len(page))
 	return fmt.Sprint(*v.State, page)
 }
 
 func (m *shelf[K, V]) wantContents(want string) {
-	m.Helper()
+	m.shard.Helper()
 	got, err := m.query(m.contents)
-	m.must(err)
-	equal(m, "state and items", got, want)
+	m.shard.must(err)
+	equal(m.shard, "state and items", got, want)
 }
 
 func TestMapCommitsWithItsTurn(t *testing.T) {
 	onShelf(t, func(m *shelf[string, string]) {
-		m.must(m.put("kept", "1"))
+		m.shard.must(m.put("kept", "1"))
 		large := strings.Repeat("x", 1<<20-100)
 		for text, mistake := range map[string]func(*shelfTurn){
 			"panic":                func(*shelfTurn) { panic("bug") },
@@ -114,19 +114,19 @@ func TestMapCommitsWithItsTurn(t *testing.T) {
 				}
 			},
 		} {
-			m.want(m.try(func(c *shelfTurn) { *c.State++; m.Delete(c, "kept"); mistake(c) }), permanent, text)
+			m.shard.want(m.try(func(c *shelfTurn) { *c.State++; m.Delete(c, "kept"); mistake(c) }), permanent, text)
 		}
 		reject := m.turns.add(func(c *shelfTurn) error { m.Clear(c); return errFunds })
-		m.want(m.change.Call(m.soon(), m, "a", reject, entity.Key("stored")), rejected, "")
-		m.restart(0, m.handlers()...)
+		m.shard.want(m.change.Call(m.shard.soon(), m.shard, "a", reject, entity.Key("stored")), rejected, "")
+		m.shard.restart(0, m.handlers()...)
 		m.wantContents("0 [{kept 1}]")
 	})
 }
 
 func TestMapTurnsReadUncommittedWritesAndShareCommand(t *testing.T) {
 	onShelf(t, func(m *shelf[int64, int]) {
-		m.pauseCommits()
-		m.set(func() { m.silent = true })
+		m.shard.pauseCommits()
+		m.shard.set(func() { m.shard.silent = true })
 		var calls []chan error
 		for i := range int64(4) {
 			calls = append(calls, background(func() error {
@@ -137,52 +137,52 @@ func TestMapTurnsReadUncommittedWritesAndShareCommand(t *testing.T) {
 				})
 			}))
 		}
-		m.set(func() { m.silent = false })
-		m.resumeCommits()
+		m.shard.set(func() { m.shard.silent = false })
+		m.shard.resumeCommits()
 		for _, done := range calls {
-			m.must(<-done)
+			m.shard.must(<-done)
 		}
-		m.move()
+		m.shard.move()
 		m.wantContents("40 [{0 10} {1 20} {2 30} {3 40}]")
 	})
 }
 
 func TestMapWakesWatchersAndServesGuards(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
-		m.restart(0, append(m.handlers(), m.kind.Allow(func(v *shelfView) error {
+		m.shard.restart(0, append(m.handlers(), m.kind.Allow(func(v *shelfView) error {
 			if _, banned := m.Get(v, "ban"); banned {
 				return errFunds
 			}
 			return nil
 		}, m.change, m.look))...)
 		seen := background(func() error {
-			return errOf(m.look.Wait(m.soon(), m, "a", m.views.add(m.contents), func(s string) bool { return s == "0 [{x 1}]" }))
+			return errOf(m.look.Wait(m.shard.soon(), m.shard, "a", m.views.add(m.contents), func(s string) bool { return s == "0 [{x 1}]" }))
 		})
-		m.must(m.put("x", 1))
-		m.must(<-seen)
-		m.must(m.put("ban", 1))
-		m.want(m.put("y", 1), rejected, "")
+		m.shard.must(m.put("x", 1))
+		m.shard.must(<-seen)
+		m.shard.must(m.put("ban", 1))
+		m.shard.want(m.put("y", 1), rejected, "")
 		advance(0) // until the entity is idle, it keeps the items that it has read
-		m.set(func() { m.db.loadErr = errBroken })
-		m.want(m.put("y", 1), retryable, "broken")
+		m.shard.set(func() { m.shard.db.loadErr = errBroken })
+		m.shard.want(m.put("y", 1), retryable, "broken")
 	})
 }
 
 func TestMapIsDeletedWithItsEntity(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
 		for name, remove := range map[string]func(){
-			"Kind.Delete":    func() { m.must(m.kind.Delete(m.soon(), m, "a")) },
+			"Kind.Delete":    func() { m.shard.must(m.kind.Delete(m.shard.soon(), m.shard, "a")) },
 			"Context.Delete": func() { m.do(func(c *shelfTurn) { c.Delete(); m.Put(c, "late", 1) }) },
 			"expiry": func() {
 				m.do(func(c *shelfTurn) { m.change.Every(c, "tick", 10*time.Minute, m.script(func(*shelfTurn) {})) })
 				advance(2 * time.Hour)
 			},
 		} {
-			m.must(m.put(name, 1))
+			m.shard.must(m.put(name, 1))
 			m.wantContents("0 [{" + name + " 1}]")
 			remove()
 			m.wantContents("0 []")
-			equal(m, "entities after "+name, m.state.Total("typed:shelf"), 0)
+			equal(m.shard, "entities after "+name, m.shard.state.Total("typed:shelf"), 0)
 		}
 	}, entity.ExpireAfter(time.Hour))
 }
@@ -196,7 +196,7 @@ func TestMapAloneKeepsItsEntity(t *testing.T) {
 		advance(time.Minute)
 		m.wantContents("0 [{x 1}]")
 		m.do(func(c *shelfTurn) { m.Delete(c, "x") })
-		equal(m, "entities", m.state.Total("typed:shelf"), 0)
+		equal(m.shard, "entities", m.shard.state.Total("typed:shelf"), 0)
 	})
 }
 
@@ -211,11 +211,11 @@ func TestMapQuerySeesOneMomentAndDelaysNoTurn(t *testing.T) {
 			})
 			m.do(change)
 			close(gate)
-			m.must(<-done)
+			m.shard.must(<-done)
 			return got
 		}
-		equal(m, "overtaken", during(func(c *shelfTurn) { *c.State++; m.Delete(c, "a"); m.Put(c, "b", 2); m.Put(c, "c", 2) }), "0 [{a 1} {c 1}]")
-		equal(m, "repeated after Clear", during(func(c *shelfTurn) { *c.State++; m.Clear(c); m.Put(c, "d", 3) }), "2 [{d 3}]")
+		equal(m.shard, "overtaken", during(func(c *shelfTurn) { *c.State++; m.Delete(c, "a"); m.Put(c, "b", 2); m.Put(c, "c", 2) }), "0 [{a 1} {c 1}]")
+		equal(m.shard, "repeated after Clear", during(func(c *shelfTurn) { *c.State++; m.Clear(c); m.Put(c, "d", 3) }), "2 [{d 3}]")
 	})
 }
 
@@ -233,8 +233,8 @@ func TestMapValuesAreCopies(t *testing.T) {
 
 func TestFailedMapReadIsRetriedWhateverHandlerDoes(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
-		m.must(m.put("k", 1))
-		setFault := func(err error) { m.set(func() { m.db.loadErr = err }) }
+		m.shard.must(m.put("k", 1))
+		setFault := func(err error) { m.shard.set(func() { m.shard.db.loadErr = err }) }
 		for _, then := range []func(*shelfTurn) error{
 			func(c *shelfTurn) error { *c.State = -1; return nil },
 			func(*shelfTurn) error { return errFunds },
@@ -246,7 +246,7 @@ func TestFailedMapReadIsRetriedWhateverHandlerDoes(t *testing.T) {
 			},
 		} {
 			fault := errBroken
-			m.must(m.change.Call(m.soon(), m, "a", m.turns.add(func(c *shelfTurn) error {
+			m.shard.must(m.change.Call(m.shard.soon(), m.shard, "a", m.turns.add(func(c *shelfTurn) error {
 				setFault(fault)
 				n, found := m.Get(c, "k")
 				fault = nil
@@ -259,7 +259,7 @@ func TestFailedMapReadIsRetriedWhateverHandlerDoes(t *testing.T) {
 		}
 		m.wantContents("4 [{k 1}]")
 		setFault(errBroken)
-		m.want(errOf(m.query(m.contents)), retryable, "broken")
+		m.shard.want(errOf(m.query(m.contents)), retryable, "broken")
 	})
 }
 
@@ -279,14 +279,14 @@ func TestLateCallDoesNotOvertakeTimerThatUsesMapInOutage(t *testing.T) {
 				t.Skip("the fault would keep the evicted entity from loading, and not only its item")
 			}
 			onShelf(t, func(m *shelf[string, int]) {
-				m.must(m.put("k", 1))
-				fail := sync.OnceFunc(func() { m.set(func() { m.db.loadErr, m.db.writeErr = tt.loadErr, tt.writeErr }) })
+				m.shard.must(m.put("k", 1))
+				fail := sync.OnceFunc(func() { m.shard.set(func() { m.shard.db.loadErr, m.shard.db.writeErr = tt.loadErr, tt.writeErr }) })
 				deadline := m.script(func(c *shelfTurn) { fail(); *c.State, _ = m.Get(c, "k") })
 				m.do(func(c *shelfTurn) { m.change.After(c, "deadline", 500*time.Millisecond, deadline) })
 				advance(tt.lasts)
-				m.set(func() { m.db.loadErr, m.db.writeErr = nil, nil })
-				late := m.script(func(c *shelfTurn) { equal(m, "state", *c.State, tt.want) })
-				m.must(m.change.Call(m.Context(), m, "a", late))
+				m.shard.set(func() { m.shard.db.loadErr, m.shard.db.writeErr = nil, nil })
+				late := m.script(func(c *shelfTurn) { equal(m.shard, "state", *c.State, tt.want) })
+				m.shard.must(m.change.Call(m.shard.Context(), m.shard, "a", late))
 				advance(time.Minute)
 				m.wantContents("1 [{k 1}]")
 			})
@@ -296,21 +296,21 @@ func TestLateCallDoesNotOvertakeTimerThatUsesMapInOutage(t *testing.T) {
 
 func TestMapReadDoesNotSeeNextOwnersWrites(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
-		m.must(m.put("k", 0))
+		m.shard.must(m.put("k", 0))
 		gate := make(chan none)
 		done := background(func() error {
 			return errOf(m.query(func(v *shelfView) string {
 				<-gate
 				if n, found := m.Get(v, "k"); found {
-					equal(m, "item", n, *v.State)
+					equal(m.shard, "item", n, *v.State)
 				}
 				return ""
 			}))
 		})
-		m.move()
+		m.shard.move()
 		m.do(func(c *shelfTurn) { *c.State = 1; m.Put(c, "k", 1) })
 		close(gate)
-		m.must(<-done)
+		m.shard.must(<-done)
 	})
 }
 
@@ -329,7 +329,7 @@ func TestMapPagesAreBounded(t *testing.T) {
 				for page := m.Page(c, span); len(page) > 0; page = m.Page(c, span) {
 					sizes, span.After = append(sizes, len(page)), &page[len(page)-1].Key
 				}
-				equal(m, "sizes of pages", fmt.Sprint(sizes), want)
+				equal(m.shard, "sizes of pages", fmt.Sprint(sizes), want)
 			}
 		})
 	})
@@ -337,41 +337,41 @@ func TestMapPagesAreBounded(t *testing.T) {
 
 func TestMapKeepsUnknownFields(t *testing.T) {
 	onShelf(t, func(m *shelf[string, []wide]) {
-		m.must(m.put("k", []wide{{2, 20}, {1, 10}}))
+		m.shard.must(m.put("k", []wide{{2, 20}, {1, 10}}))
 		older := deployShelf[string, []narrow](m.shard)
-		m.must(older.put("k", []narrow{{1}, {2}, {3}}))
-		m.want(older.put("k", []narrow{{1}, {5}}), retryable, `would lose the stored "B"`)
+		m.shard.must(older.put("k", []narrow{{1}, {2}, {3}}))
+		m.shard.want(older.put("k", []narrow{{1}, {5}}), retryable, `would lose the stored "B"`)
 		deployShelf[string, []wide](m.shard).wantContents("0 [{k [{1 10} {2 20} {3 0}]}]")
-		m.must(deployShelf[string, []narrow](m.shard, entity.DropFields[narrow]("B")).put("k", []narrow{{1}}))
+		m.shard.must(deployShelf[string, []narrow](m.shard, entity.DropFields[narrow]("B")).put("k", []narrow{{1}}))
 		deployShelf[string, []wide](m.shard).wantContents("0 [{k [{1 0}]}]")
 	})
 }
 
 func TestMapWithChangedTypesIsNotMisread(t *testing.T) {
 	onShelf(t, func(m *shelf[string, inCents]) {
-		m.deployTypes(m.handlers(), "")
-		m.must(m.put("12345678", inCents{5}))
-		m.deployTypes(newShelf[string, inCents](m.shard, "other").handlers(), "shelf map items")
+		m.shard.deployTypes(m.handlers(), "")
+		m.shard.must(m.put("12345678", inCents{5}))
+		m.shard.deployTypes(newShelf[string, inCents](m.shard, "other").handlers(), "shelf map items")
 		renamed := newShelf[string, inAmount](m.shard, "items")
-		m.deployTypes(renamed.handlers(), renameText)
-		m.want(errOf(renamed.query(renamed.contents)), retryable, renameText)
-		m.cfg.IgnoreMissingTypes = true
-		m.want(deployShelf[int64, inCents](m.shard).put(1, inCents{}), permanent, "another type of key")
+		m.shard.deployTypes(renamed.handlers(), renameText)
+		m.shard.want(errOf(renamed.query(renamed.contents)), retryable, renameText)
+		m.shard.cfg.IgnoreMissingTypes = true
+		m.shard.want(deployShelf[int64, inCents](m.shard).put(1, inCents{}), permanent, "another type of key")
 
 		numbers := deployShelf[string, int](m.shard)
-		m.want(errOf(numbers.query(numbers.contents)), permanent, `map items, key "12345678": decode`)
-		m.want(numbers.put("12345678", 1), permanent, "can only be deleted")
+		m.shard.want(errOf(numbers.query(numbers.contents)), permanent, `map items, key "12345678": decode`)
+		m.shard.want(numbers.put("12345678", 1), permanent, "can only be deleted")
 		numbers.do(func(c *shelfTurn) { numbers.Delete(c, "12345678") })
-		m.cfg.IgnoreMissingTypes = false
-		m.deployTypes(program(), "")
+		m.shard.cfg.IgnoreMissingTypes = false
+		m.shard.deployTypes(program(), "")
 	})
 }
 
 func TestMapShrinksOnFullDisk(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
 		m.do(func(c *shelfTurn) { m.Put(c, "a", 1); m.Put(c, "b", 1) })
-		m.set(func() { m.capacity = entities.Capacity{Full: true, Critical: true} })
-		m.want(m.put("c", 1), retryable, "disks")
+		m.shard.set(func() { m.shard.capacity = entities.Capacity{Full: true, Critical: true} })
+		m.shard.want(m.put("c", 1), retryable, "disks")
 		m.do(func(c *shelfTurn) { m.Delete(c, "a") })
 		m.do(m.Clear)
 		m.wantContents("0 []")

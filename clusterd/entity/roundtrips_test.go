@@ -126,22 +126,22 @@ func TestBusyEntityStopsReadingSmallMap(t *testing.T) {
 			}
 		})
 		advance(time.Second)
-		equal(m, "cached bytes", s.rt.TypedStats().CachedBytes, 0)
-		m.do(func(c *shelfTurn) { n, _ := m.Get(c, count-1); equal(m, "item", n, 11) })
+		equal(m.shard, "cached bytes", s.rt.TypedStats().CachedBytes, 0)
+		m.do(func(c *shelfTurn) { n, _ := m.Get(c, count-1); equal(m.shard, "item", n, 11) })
 	})
 }
 
 func TestFailedReadForPutIsRetriedWhateverHandlerReturns(t *testing.T) {
 	onShelf(t, func(m *shelf[string, int]) {
-		m.must(m.put("z", 1))
+		m.shard.must(m.put("z", 1))
 		for _, result := range []error{nil, errFunds} {
-			m.want(m.change.Call(m.soon(), m, "a", m.turns.add(func(c *shelfTurn) error {
-				m.set(func() { m.db.loadErr = errBroken })
+			m.shard.want(m.change.Call(m.shard.soon(), m.shard, "a", m.turns.add(func(c *shelfTurn) error {
+				m.shard.set(func() { m.shard.db.loadErr = errBroken })
 				m.Put(c, "a", 1)
 				m.Put(c, "b", 1)
 				return result
 			})), retryable, "broken")
-			m.set(func() { m.db.loadErr = nil })
+			m.shard.set(func() { m.shard.db.loadErr = nil })
 		}
 		m.wantContents("0 [{z 1}]")
 	})
@@ -152,12 +152,12 @@ func TestPutKeepsUnknownFieldsOfBothMessages(t *testing.T) {
 		for _, field := range []string{"\x08\x05", "\x10\x07"} { // the seconds and the nanoseconds of a Duration
 			value := new(emptypb.Empty)
 			value.ProtoReflect().SetUnknown([]byte(field))
-			m.must(m.put("k", value))
+			m.shard.must(m.put("k", value))
 		}
 		newer := deployShelf[string, *durationpb.Duration](m.shard)
 		newer.do(func(c *shelfTurn) {
 			got, _ := newer.Get(c, "k")
-			equal(m, "value", got.AsDuration(), 5*time.Second+7)
+			equal(m.shard, "value", got.AsDuration(), 5*time.Second+7)
 		})
 	})
 }
@@ -165,19 +165,19 @@ func TestPutKeepsUnknownFieldsOfBothMessages(t *testing.T) {
 func TestCachedItemsAreCountedUntilEntityIsIdleOrMoves(t *testing.T) {
 	onDatabase(t, func(s *shard) {
 		m, large := deployShelf[string, string](s), strings.Repeat("x", 100<<10)
-		m.must(m.put("k", ""))
-		for _, end := range []func(){m.resumeCommits, m.move} {
-			m.pauseCommits()
+		m.shard.must(m.put("k", ""))
+		for _, end := range []func(){m.shard.resumeCommits, m.shard.move} {
+			m.shard.pauseCommits()
 			done := background(func() error {
 				return m.try(func(c *shelfTurn) { old, _ := m.Get(c, "k"); m.Put(c, "k", old+large) })
 			})
-			equal(m, "a busy entity's items are cached", s.rt.TypedStats().CachedBytes > int64(len(large)), true)
+			equal(m.shard, "a busy entity's items are cached", s.rt.TypedStats().CachedBytes > int64(len(large)), true)
 			end()
-			m.must(<-done)
+			m.shard.must(<-done)
 			advance(0)
-			equal(m, "an idle entity's items are cached", s.rt.TypedStats().CachedBytes > int64(len(large)), false)
+			equal(m.shard, "an idle entity's items are cached", s.rt.TypedStats().CachedBytes > int64(len(large)), false)
 		}
-		m.do(func(c *shelfTurn) { got, _ := m.Get(c, "k"); equal(m, "length", len(got), 2*len(large)) })
+		m.do(func(c *shelfTurn) { got, _ := m.Get(c, "k"); equal(m.shard, "length", len(got), 2*len(large)) })
 	})
 }
 
