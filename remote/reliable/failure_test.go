@@ -39,14 +39,17 @@ func TestRestartsRepeatNothingConfirmed(t *testing.T) {
 	})
 }
 
-// TestFailingConsumerKeepsItsMailboxShort: a handler that fails for an hour is not sent a window
+// TestFailingConsumerKeepsItsMailboxShort: a handler that fails thousands of times is not sent a window
 // more with each restart than it takes out.
 func TestFailingConsumerKeepsItsMailboxShort(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		b := &book{onText: func(*reliable.Context, string) error { return errInk }}
 		to := actortest.Spawn(k, b.behavior(reliable.ConsumerConfig{Window: 50}), actor.WithMailbox(mailbox.Bounded(100, mailbox.DropNewest)))
 		send(k, newProducer(k, to, reliable.Config{}), numbers(1, 50)...)
-		k.Advance(time.Hour)
+		k.Advance(time.Minute)
+		if n := len(k.Faults()); n < 2000 {
+			k.Errorf("got %d failures, want thousands", n)
+		}
 		if n := len(k.DeadLetters()); n > 0 {
 			k.Errorf("got %d letters beyond a mailbox of two windows, want 0", n)
 		}
