@@ -21,7 +21,6 @@ import (
 type pkg struct {
 	ImportPath   string
 	Dir          string
-	Export       string
 	Name         string
 	GoFiles      []string
 	Imports      []string
@@ -43,8 +42,8 @@ func (p *pkg) dir() string {
 
 // loadModule lists all packages of the root module and all they depend on.
 var loadModule = sync.OnceValues(func() (map[string]*pkg, error) {
-	cmd := exec.Command("go", "list", "-deps", "-export",
-		"-json=ImportPath,Dir,Export,Name,GoFiles,Imports,TestImports,XTestImports,Deps,Standard,Module", Module+"/...")
+	cmd := exec.Command("go", "list", "-deps",
+		"-json=ImportPath,Dir,Name,GoFiles,Imports,TestImports,XTestImports,Deps,Standard,Module", Module+"/...")
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
@@ -194,15 +193,9 @@ func TestRulesRefuseBackwardImports(t *testing.T) {
 
 func TestClocklessSource(t *testing.T) {
 	race.SkipPure(t)
-	pkgs := load(t)
-	for _, p := range pkgs {
-		if l, _ := layerOf(p.dir()); !l.Clockless {
-			continue
-		}
-		for _, f := range impurities(t, pkgs, p.ImportPath, sources(t, p)) {
-			if !strings.Contains(f, "import of sync") {
-				t.Error(f)
-			}
+	for _, f := range impuritiesOfLayers(t, func(l Layer) bool { return l.Clockless }) {
+		if !strings.Contains(f, "import of sync") {
+			t.Error(f)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"go/types"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -36,20 +37,46 @@ func TestPureReachesNoIO(t *testing.T) {
 
 func TestPureSource(t *testing.T) {
 	race.SkipPure(t)
-	pkgs := load(t)
-	seen := 0
+	for _, f := range impuritiesOfLayers(t, func(l Layer) bool { return l.Pure }) {
+		t.Error(f)
+	}
+}
+
+// impuritiesOfLayers lists the impurities of the packages whose layers match.
+func impuritiesOfLayers(t *testing.T, match func(Layer) bool) (found []string) {
+	t.Helper()
+	var pkgs []*pkg
+	var imports []string
+	for _, p := range load(t) {
+		if l, _ := layerOf(p.dir()); p.dir() != "" && match(l) {
+			pkgs, imports = append(pkgs, p), append(imports, p.Imports...)
+		}
+	}
+	if len(pkgs) == 0 {
+		t.Fatal("no package matches")
+	}
+	exports := exportFiles(t, imports)
 	for _, p := range pkgs {
-		if l, _ := layerOf(p.dir()); p.dir() == "" || !l.Pure {
-			continue
-		}
-		seen++
-		for _, f := range impurities(t, pkgs, p.ImportPath, sources(t, p)) {
-			t.Errorf("%s", f)
-		}
+		found = append(found, impurities(t, exports, p.ImportPath, sources(t, p))...)
 	}
-	if seen == 0 {
-		t.Fatal("no pure package was checked")
+	return found
+}
+
+// exportFiles compiles packages, and returns the files with their export data by import path.
+func exportFiles(t *testing.T, paths []string) map[string]string {
+	t.Helper()
+	cmd := exec.Command("go", append([]string{"list", "-export", "-f", "{{.ImportPath}} {{.Export}}"}, slices.Compact(slices.Sorted(slices.Values(paths)))...)...)
+	cmd.Stderr = t.Output()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatal(err)
 	}
+	files := map[string]string{}
+	for line := range strings.Lines(string(out)) {
+		path, file, _ := strings.Cut(strings.TrimSpace(line), " ")
+		files[path] = file
+	}
+	return files
 }
 
 // TestImpuritiesAreFound proves that the check can fail.
@@ -72,7 +99,7 @@ func f(m map[int]int, c chan int) {
 	c <- 1
 	<-c
 }`
-	got := impurities(t, load(t), "p", map[string]string{"p.go": src})
+	got := impurities(t, exportFiles(t, []string{"math/rand/v2", "sync", "time"}), "p", map[string]string{"p.go": src})
 	want := []string{
 		"p.go:2: import of sync", "p.go:4: channel type", "p.go:5: go statement", "p.go:6: time.Now",
 		"p.go:7: time.Since", "p.go:9: rand.IntN", "p.go:11: range over a map", "p.go:15: select statement",
@@ -99,7 +126,7 @@ func sources(t *testing.T, p *pkg) map[string]string {
 }
 
 // impurities type-checks one package and lists what pure code may not do.
-func impurities(t *testing.T, pkgs map[string]*pkg, importPath string, files map[string]string) []string {
+func impurities(t *testing.T, exports map[string]string, importPath string, files map[string]string) []string {
 	t.Helper()
 	c := &checker{fset: token.NewFileSet(), info: types.Info{
 		Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{},
@@ -113,8 +140,8 @@ func impurities(t *testing.T, pkgs map[string]*pkg, importPath string, files map
 		parsed = append(parsed, f)
 	}
 	conf := types.Config{Importer: importer.ForCompiler(c.fset, "gc", func(path string) (io.ReadCloser, error) {
-		if p := pkgs[path]; p != nil && p.Export != "" {
-			return os.Open(p.Export)
+		if file := exports[path]; file != "" {
+			return os.Open(file)
 		}
 		return nil, fmt.Errorf("no export data for %s", path)
 	})}
