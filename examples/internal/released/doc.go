@@ -44,7 +44,8 @@
 // exported names, and package upgradetest runs this version together with the latest release.
 //
 // Except for the samples, data is written and read in virtual time, so the date has no effect on timers
-// and expiry. The tests that build programs or start PostgreSQL run only if PANDO_TEST_LONG is set.
+// and expiry. The tests that build programs or start PostgreSQL run only if PANDO_TEST_LONG is set. Without it, each
+// zip file is checked for one release only, and lagging-v1.zip is skipped.
 //
 // # Adding a release
 //

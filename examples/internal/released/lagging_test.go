@@ -12,6 +12,7 @@ import (
 
 	"github.com/pando-go/pando/clusterd/backup"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
+	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 // The files lagging-v1.zip (bbolt) and lagging-v3.zip (Pebble, with typed entities) hold the stores of clusters
@@ -31,6 +32,9 @@ func forEachLagging(t *testing.T, test func(*testing.T, *cluster)) {
 	}
 	for _, protocol := range []int{1, 3} {
 		t.Run(fmt.Sprint("v", protocol), func(t *testing.T) {
+			if protocol == 1 {
+				proctest.LongOnly(t)
+			}
 			c := &cluster{dir: unpack(t, laggingRelease, fmt.Sprintf("lagging-v%d.zip", protocol)), protocol: protocol}
 			if protocol == 3 {
 				c.typed = upgradedAppWith(features{})

@@ -58,7 +58,8 @@ func forEachRelease(t *testing.T, name string, record func(*testing.T) []byte, c
 // releaseOf returns the release that a subtest of forEachRelease checks.
 func releaseOf(t *testing.T) string { return filepath.Base(t.Name()) }
 
-// forEachArchive is forEachRelease for a directory that is kept as a zip file.
+// forEachArchive is forEachRelease for a directory that is kept as a zip file. Checking one starts a cluster, so
+// the default run checks only one release, and leaves the others to the long run.
 func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, dir string)) {
 	var pack func(*testing.T) []byte
 	if record != nil {
@@ -72,7 +73,24 @@ func forEachArchive(t *testing.T, name string, record, check func(t *testing.T, 
 			return archive.Bytes()
 		}
 	}
-	forEachRelease(t, name, pack, func(t *testing.T, _ []byte) { check(t, unpack(t, releaseOf(t), name)) })
+	forEachRelease(t, name, pack, func(t *testing.T, _ []byte) {
+		if *recording == "" && releaseOf(t) != quickRelease(name) {
+			proctest.LongOnly(t)
+		}
+		check(t, unpack(t, releaseOf(t), name))
+	})
+}
+
+// quickRelease returns the latest release if it has the named file, and otherwise one of those that have it.
+func quickRelease(name string) (release string) {
+	paths, _ := filepath.Glob(filepath.Join("testdata", "*", name))
+	for _, path := range paths {
+		dir := filepath.Dir(path)
+		if _, err := os.Stat(filepath.Join(dir, "frames.txt")); err == nil || release == "" { // only the latest has frames
+			release = filepath.Base(dir)
+		}
+	}
+	return release
 }
 
 // unpack returns a new directory with the contents of a release's zip file.
