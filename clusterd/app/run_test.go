@@ -188,6 +188,7 @@ func TestFailedStartReleasesTheDirectory(t *testing.T) {
 }
 
 func TestOneSeedGrowsAndDevelopmentRefusesItsStores(t *testing.T) {
+	t.Parallel()
 	env, first, second := withOneSeed(t), inNewDir(t), inNewDir(t)
 	seed := start(t, first, env)
 	increment(t, connect(t, shop, environment{envSeeds: env[envSeeds], envSecret: oldSecret}), 1)
@@ -224,6 +225,7 @@ func readTree(t *testing.T, dir string) map[string]string {
 }
 
 func TestOpensTheDirectoryOfPackageEmbedded(t *testing.T) {
+	t.Parallel()
 	c := inNewDir(t)
 	c.Shards = 0
 	old, err := embedded.StartDev(t.Context(), c.Dir, c.Handlers...)
@@ -235,6 +237,7 @@ func TestOpensTheDirectoryOfPackageEmbedded(t *testing.T) {
 }
 
 func TestSecretFileRotatesWithoutARestart(t *testing.T) {
+	t.Parallel()
 	env, path := withOneSeed(t), writeFile(t, oldSecret+"\r\n")
 	env[envSecret], env[envSecret+fileSuffix] = "", path
 	increment(t, start(t, inNewDir(t), env), 1)
@@ -262,6 +265,7 @@ func TestSecretFileRotatesWithoutARestart(t *testing.T) {
 
 // Nodes that postgres.Start has started derive the same CA from the secret in their database.
 func TestDerivedAuthorityIsStable(t *testing.T) {
+	t.Parallel()
 	const name = "Pando cluster authority"
 	node := start(t, inNewDir(t), withOneSeed(t))
 	seed, err := hkdf.Key(sha256.New, []byte(oldSecret), nil, name, ed25519.SeedSize)
@@ -291,6 +295,7 @@ type fixedSource []string
 func (s fixedSource) Discover(context.Context) ([]string, error) { return s, nil }
 
 func TestOwnCertificatesAndDiscovery(t *testing.T) {
+	t.Parallel()
 	cert, roots := selfSigned(t, "own", ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	c, address := inNewDir(t), withOneSeed(t)[envSeeds]
 	c.Cluster = clusterd.Config{Advertise: address, Expect: 1, TLS: &tls.Config{Certificates: []tls.Certificate{cert}, RootCAs: roots}}

@@ -81,6 +81,7 @@ func TestShardsShowTheCopyOfTheSurvivor(t *testing.T) {
 
 // A node that starts alone with its copies has heard of no primary, and shows them all the same.
 func TestShardsShowTheCopiesOfARestartedNode(t *testing.T) {
+	t.Parallel()
 	runWithStores(t, 7, durableOn, func(c *terminal) {
 		for i := 1; i <= 3; i++ {
 			c.Kill(i)
@@ -116,6 +117,7 @@ func TestRecoverWithMostCopiesLeft(t *testing.T) {
 
 // What recover names as the remedy works: the shards go on when a node is back with its copies.
 func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
+	t.Parallel()
 	runWithStores(t, 3, durableOn, func(c *terminal) {
 		c.Kill(2)
 		c.Kill(3)
@@ -131,6 +133,7 @@ func TestShardsGoOnWhenACopyIsBackAfterRecover(t *testing.T) {
 
 // recover warns of the ring, and what it names as the remedy works, with disks and without.
 func TestRingGoesOnWhenCopiesAreBackAfterRecover(t *testing.T) {
+	t.Parallel()
 	inMemory := func(store.Store) clusterd.Service { return ringOn(nil) }
 	for name, service := range map[string]func(store.Store) clusterd.Service{"on disks": ringOn, "in memory": inMemory} {
 		t.Run(name, func(t *testing.T) {

@@ -201,6 +201,7 @@ func (f *fleet) load(caller *atomic.Pointer[clusterd.Node]) (stop func()) {
 }
 
 func TestDrainShrinksAndReplacesACluster(t *testing.T) {
+	t.Parallel()
 	runFleet(t, 5, talliesOn, func(f *fleet) {
 		var caller atomic.Pointer[clusterd.Node]
 		caller.Store(f.Node(3))
@@ -225,6 +226,7 @@ func TestDrainShrinksAndReplacesACluster(t *testing.T) {
 }
 
 func TestDrainedNodeThatStaysTakesReplicasAgain(t *testing.T) {
+	t.Parallel()
 	runFleet(t, 4, talliesOn, func(f *fleet) {
 		f.says(true, "stop n4:1 within", "drain n4:1 -no-leave")
 		time.Sleep(time.Minute)
@@ -234,6 +236,7 @@ func TestDrainedNodeThatStaysTakesReplicasAgain(t *testing.T) {
 }
 
 func TestConcurrentDrains(t *testing.T) {
+	t.Parallel()
 	runFleet(t, 5, talliesOn, func(f *fleet) {
 		var drains sync.WaitGroup
 		for i := 1; i <= 2; i++ {
@@ -244,6 +247,7 @@ func TestConcurrentDrains(t *testing.T) {
 }
 
 func TestDrainEndsTheWaitForMissingReplicas(t *testing.T) {
+	t.Parallel()
 	runFleet(t, 5, talliesOn, func(f *fleet) {
 		f.Kill(5)
 		f.deleteDisk(5)
@@ -254,6 +258,7 @@ func TestDrainEndsTheWaitForMissingReplicas(t *testing.T) {
 
 // A script deletes the disk when drain succeeds, so a drain that has begun never becomes a plain leave.
 func TestDrainWaitsWhenItsTargetCrashes(t *testing.T) {
+	t.Parallel()
 	runFleet(t, 4, talliesOn, func(f *fleet) {
 		f.interruptDrain(4, 3*time.Second, "are left to copy")
 		f.Kill(3)
@@ -293,6 +298,7 @@ func TestDrainWithoutASpareNodeFails(t *testing.T) {
 }
 
 func TestDrainCopiesRingRanges(t *testing.T) {
+	t.Parallel()
 	service := func(s store.Store) clusterd.Service {
 		return ring.Host(ring.Config{Store: &s.(*slowCopies).Memory, Rebuild: time.Hour})
 	}
@@ -315,6 +321,7 @@ func TestDrainCopiesRingRanges(t *testing.T) {
 }
 
 func TestWaitingDrainDoesNotPreventRebuild(t *testing.T) {
+	t.Parallel()
 	quickRebuild := func(s store.Store) clusterd.Service {
 		return durable.Host(durable.Config{Store: &s.(*slowCopies).Memory, Shards: fleetShards})
 	}

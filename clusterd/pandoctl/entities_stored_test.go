@@ -64,6 +64,7 @@ func TestRetryAllEndsIfEverySendIsRefused(t *testing.T) {
 }
 
 func TestRetryAllOutlastsChanges(t *testing.T) {
+	t.Parallel()
 	for name, change := range map[string]func(s *shop, id string){
 		"another operator": func(s *shop, id string) { s.expect("retry "+id, 0) },
 		"shards without a primary": func(s *shop, _ string) {

@@ -25,6 +25,7 @@ import (
 var failingTasks = flag.Int("failing-tasks", 200, "number of tasks in TestRemedyForOverdueWork, a multiple of 100")
 
 func TestRemedyForOverdueWork(t *testing.T) {
+	t.Parallel()
 	type turn = entity.Context[int]
 	var repaired atomic.Bool
 	bills := entity.Define[int]("bill")

@@ -256,6 +256,7 @@ func TestEntityLookup(t *testing.T) {
 }
 
 func TestParkedSendsAreRetriedAndDiscarded(t *testing.T) {
+	t.Parallel()
 	runShop(t, func(s *shop) {
 		for i := range 105 { // more than one page
 			if err := shopSet.Call(s.T.Context(), s.Node(2), fmt.Sprint(i), "send"); err != nil {

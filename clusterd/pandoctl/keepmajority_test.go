@@ -40,6 +40,7 @@ func (f *fleet) bump(via int) (int, error) {
 }
 
 func TestCommandsKeepTheMajority(t *testing.T) {
+	t.Parallel()
 	for _, command := range []string{"leave", "down"} {
 		t.Run(command, func(t *testing.T) {
 			runFleet(t, 3, talliesOn, func(f *fleet) {
@@ -93,6 +94,7 @@ func TestTwoNodesExplainTheirPause(t *testing.T) {
 
 // The steps are those of "Scaling in" in docs/operations/operating.md.
 func TestScalingIn(t *testing.T) {
+	t.Parallel()
 	for _, remaining := range []int{1, 2} {
 		replicas := 3
 		runFleet(t, 3, func(s store.Store) clusterd.Service {

@@ -48,6 +48,7 @@ func withBackup(t *testing.T, f func(c *terminal, dir, file string)) {
 }
 
 func TestSecondRestoreLeavesTheFirstAlone(t *testing.T) {
+	t.Parallel()
 	withBackup(t, func(c *terminal, dir, file string) {
 		draft := filepath.Join(dir, "new.part")
 		if err := os.Mkdir(draft, 0o700); err != nil {
@@ -74,6 +75,7 @@ func TestRestoreTakesAnyNewFolder(t *testing.T) {
 
 // A new disk is mounted at an empty folder, which cannot be replaced.
 func TestRestoreFillsAnEmptyFolder(t *testing.T) {
+	t.Parallel()
 	withBackup(t, func(c *terminal, dir, file string) {
 		disk := filepath.Join(dir, "disk")
 		if err := os.MkdirAll(filepath.Join(disk, "lost+found"), 0o700); err != nil {

@@ -33,6 +33,7 @@ func (l *messageLog) count(message string) int {
 
 // All seeds return with empty disks, while the two nodes with the data are cut off.
 func TestStatusKeepsReportingASecondStore(t *testing.T) {
+	t.Parallel()
 	var log messageLog
 	runWith(t, 5, func(int) clusterd.Config {
 		return clusterd.Config{

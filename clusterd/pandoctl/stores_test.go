@@ -58,6 +58,7 @@ func startWith(t *testing.T, services ...clusterd.Service) error {
 
 // Each service refuses the store of each other one, says whose it is, and leaves it unchanged.
 func TestStoreOfAnotherService(t *testing.T) {
+	t.Parallel()
 	used, ctx := map[string][]store.Store{}, t.Context()
 	for name, service := range storing {
 		used[name] = usedBy(t, service)

@@ -20,6 +20,7 @@ import (
 // A node that does not come up tells for what it waits or who refuses it, and what helps:
 // the cases of docs/operations/troubleshooting.md, but for those that pass at once.
 func TestWhyANodeDoesNotComeUp(t *testing.T) {
+	t.Parallel()
 	const secret = "0123456789abcdef0123456789abcdef"
 	for _, c := range []struct {
 		name   string

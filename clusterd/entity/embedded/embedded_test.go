@@ -96,6 +96,7 @@ func increment(t *testing.T, node *clusterd.Node, want int) {
 }
 
 func TestDevNodeKeepsStateAndTimers(t *testing.T) {
+	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "new", "data")
 	node := startDev(t, dir)
 	increment(t, node, 1)
@@ -208,6 +209,7 @@ func download(t *testing.T, handler http.Handler, path string) *bytes.Buffer {
 }
 
 func TestBackupsNeedNoRegisteredStore(t *testing.T) {
+	t.Parallel()
 	startOn := func(dir string) *clusterd.Node {
 		data, err := datadir.Open(dir)
 		check(t, err)
@@ -273,6 +275,7 @@ func addTen(t *testing.T, node *clusterd.Node, want int64) {
 }
 
 func TestDurableKindsShareTheStore(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	for run := 1; run <= 2; run++ {
 		data, err := datadir.Open(dir)
@@ -307,6 +310,7 @@ func TestStoreOfDurableKindsAcceptsTypedEntities(t *testing.T) {
 }
 
 func TestSystemDevNodeRestartsAfterACrash(t *testing.T) {
+	t.Parallel()
 	const dirVariable = "PANDO_EMBEDDED_TEST_DIR"
 	const crashed = 42
 	if dir := os.Getenv(dirVariable); dir != "" {

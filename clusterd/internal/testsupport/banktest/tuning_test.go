@@ -1,0 +1,5 @@
+package banktest
+
+import "github.com/pando-go/pando/clusterd/internal/testsupport/tuning"
+
+func init() { tuning.ForVirtualTime() }

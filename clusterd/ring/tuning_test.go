@@ -1,0 +1,5 @@
+package ring_test
+
+import "github.com/pando-go/pando/clusterd/internal/testsupport/tuning"
+
+func init() { tuning.ForVirtualTime() }
