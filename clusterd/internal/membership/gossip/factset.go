@@ -27,8 +27,9 @@ func (r row) address() string    { return r.Observer.Address }
 // factSet holds facts of one sort, sorted by address. A fact takes 8 bytes of it:
 // ten thousand simulated engines of ten thousand members have 10^8 of them.
 //
-// It has functions instead of methods, which every importer of a Table would compile again.
-type factSet[F fact] []F
+// It is an alias with functions, because every importer of a Table would compile the methods of a generic type,
+// and those of its type arguments, again.
+type factSet[F fact] = []F
 
 // searchFact returns where the fact of an address is, or would be, and whether there is one.
 // Thousands of facts come at once, and sorted: so it looks at the end first.
