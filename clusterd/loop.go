@@ -84,6 +84,8 @@ func (n *Node) step(now time.Time, item any) {
 	case seedjoin.Seeds:
 		n.contacts = item
 		n.updateContacts()
+	case protocolRequired:
+		n.handleProtocolRequired(uint32(item))
 	case dataReport:
 		n.handleDataReport(item)
 	case tickRequest:

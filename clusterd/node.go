@@ -94,7 +94,8 @@ type Node struct {
 	clusterData  atomic.Pointer[seedjoin.Stores] // see ClusterHasData; set by the loop
 	loading      atomic.Bool                     // see Loading; set by the loop
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
-	finalized    atomic.Uint32                   // the finalized protocol version; 0 = member.MinProtocol. It never decreases
+	finalized    atomic.Uint32                   // the finalized protocol version of the latest view; set by the loop
+	required     atomic.Uint32                   // the version that stored data or a view has required; 0 = none. It never decreases
 	otherCluster atomic.Pointer[clusterSighting] // nil = none was seen, or it has merged with this one
 	dataConflict atomic.Pointer[dataConflict]    // the latest one, or nil; set by the loop
 }
@@ -336,6 +337,7 @@ func (n *Node) newCore(self member.Node, former core.RejoinState) (*core.Core, e
 	if err := checkEncodable(info, settings); err != nil {
 		return nil, err
 	}
+	info.Finalized = n.required.Load()
 	return core.New(core.Config{
 		Config: membership.Config{
 			Self: self, Info: info, Rand: n.rng, Timing: cfg.timing(), Downing: cfg.downing(),
@@ -490,7 +492,7 @@ func (n *Node) member(self member.Node) Member {
 	}
 	now := n.configWith(n.description.Load())
 	info := now.info(n.kinds)
-	info.Protocol, info.Finalized = n.maxProtocol(), n.Finalized()
+	info.Protocol, info.Finalized = n.maxProtocol(), n.required.Load()
 	return Member{Node: self, Reachable: true, Info: info}
 }
 

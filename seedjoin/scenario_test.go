@@ -220,10 +220,10 @@ func TestRefusals(t *testing.T) {
 		texts  []string
 	}{
 		{"cluster name", name, WrongName, []string{`"test"`, `"other"`}},
-		{"versions", func(c *Config) { member1(c); c.Versions = Versions{5, 6} }, WrongVersion,
-			[]string{"this node speaks 5 to 6, the cluster 4", "upgrade all members first"}},
+		{"versions", func(c *Config) { member1(c); c.Versions = Versions{6, 7} }, WrongVersion,
+			[]string{"this node speaks 6 to 7, the cluster 4 to 5", "upgrade all members first"}},
 		{"older release", func(c *Config) { member1(c); c.Versions = Versions{1, 3} }, WrongVersion,
-			[]string{"this node speaks 1 to 3, the cluster 4", "release is too old", "roll it to release 510fe830"}},
+			[]string{"this node speaks 1 to 3, the cluster 4 to 5", "release is too old", "roll it through each release"}},
 		{"settings", set(Setting{Key: "downing", Value: "down-all"}, Setting{Key: "zeal", Value: "9"}), WrongSettings,
 			[]string{`downing is "down-all" here and "keep-majority"`, `slots is not set here and "16384"`, `zeal is "9" here and not set`}},
 	}

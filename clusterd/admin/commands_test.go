@@ -18,11 +18,19 @@ import (
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
+// storedData is a service with data of this release.
+type storedData struct{}
+
+func (storedData) Install(n *clusterd.Node) error {
+	return n.ServiceHandle().RequireProtocol(member.Protocol)
+}
+
 // Without a quorum such a command would do nothing now, and strike when the network heals.
 func TestCommandsThatNeedAQuorum(t *testing.T) {
 	nextRelease := func(i int) clusterd.Config {
 		cfg := echoNode(i)
 		cfg.Harness.Protocol = member.Protocol + 1
+		cfg.Services = append(cfg.Services, storedData{})
 		return cfg
 	}
 	runNodes(t, 3, nextRelease, nil, func(r *rig) {

@@ -104,12 +104,19 @@ func (s *shape) config(i int) clusterd.Config {
 	cfg.FoundAlone, s.alone = s.alone && !cfg.NonVoting, false
 	cfg.Services = []clusterd.Service{&witness{drain: pick(s.rnd, 0, 0, 100*time.Millisecond, time.Second)}}
 	cfg.Logger = slog.New(slog.NewTextHandler(s.T.Output(), &slog.HandlerOptions{Level: slog.Level(*logLevel)}))
-	cfg.Harness.Protocol = 5
+	if cfg.Harness.Protocol = 5; s.old {
+		cfg.Services = append(cfg.Services, unfinalizedData{})
+	}
 	if s.older[i] = s.old && s.rnd.IntN(3) == 0; s.older[i] {
 		cfg.Harness.Protocol = 4
 	}
 	return cfg
 }
+
+// unfinalizedData keeps a cluster open to the older release.
+type unfinalizedData struct{}
+
+func (unfinalizedData) Install(n *clusterd.Node) error { return n.ServiceHandle().RequireProtocol(4) }
 
 func (s *shape) play(k *Kit) {
 	s.Kit = k

@@ -39,14 +39,91 @@ func releases(older map[int]bool, more func(int, *clusterd.Config)) func(int) cl
 const refusedAsOlder = "this node speaks 4, the cluster 5; its upgrade was finalized"
 
 func TestNewClusterIsFinalized(t *testing.T) {
-	clustertest.Run(t, 3, nil, func(k *clustertest.Kit) {
-		k.Settle()
-		for _, m := range k.Node(3).View().Members {
-			if m.Info.Finalized != member.MinProtocol {
-				k.T.Errorf("%s: got version %d finalized, want %d", m.Address, m.Info.Finalized, member.MinProtocol)
+	clustertest.Run(t, 3, releases(map[int]bool{4: true}, nil), func(k *clustertest.Kit) {
+		for _, when := range []string{"at first", "after a full restart"} {
+			if !allFinalized(k, member.Protocol) {
+				k.T.Errorf("%s: got version %d finalized, want %d", when, k.Node(1).Finalized(), member.Protocol)
 			}
+			restartAll(k)
+		}
+		if why := refusal(k, k.Begin()); !strings.Contains(why, refusedAsOlder) {
+			k.T.Errorf("got %q, want %q", why, refusedAsOlder)
 		}
 	})
+}
+
+func restartAll(k *clustertest.Kit) {
+	for i := 1; i <= 3; i++ {
+		k.Kill(i)
+	}
+	for i := 1; i <= 3; i++ {
+		k.Restart(i)
+	}
+	k.Settle()
+}
+
+// Without a store, an upgrade stays unfinalized for as long as the cluster runs. A full restart forms a new cluster.
+func TestUpgradeWithoutStore(t *testing.T) {
+	older := map[int]bool{1: true, 2: true, 3: true}
+	clustertest.Run(t, 3, releases(older, nil), func(k *clustertest.Kit) {
+		for step := range 6 { // in the second round, no node has met the old release
+			i := step%3 + 1
+			older[i] = false
+			k.Restart(i)
+			k.Settle()
+			if !allFinalized(k, 4) {
+				k.T.Fatalf("step %d has finalized the upgrade", step)
+			}
+		}
+		restartAll(k)
+		if !allFinalized(k, 5) {
+			k.T.Errorf("got version %d after a full restart, want 5", k.Node(1).Finalized())
+		}
+	})
+}
+
+// A seed without data cannot tell a new cluster from an upgraded one that restarts.
+func TestSeedWithoutDataDoesNotFinalize(t *testing.T) {
+	cfg := releases(map[int]bool{3: true}, func(i int, c *clusterd.Config) {
+		if i == 2 {
+			c.Services = []clusterd.Service{stored(4)}
+		}
+	})
+	clustertest.Run(t, 1, cfg, func(k *clustertest.Kit) {
+		time.Sleep(time.Minute)
+		k.Add()
+		k.Add() // a rollback
+		k.Settle()
+		if !allFinalized(k, 4) {
+			k.T.Errorf("got version %d finalized, want 4", k.Node(1).Finalized())
+		}
+	})
+}
+
+// Once a store or an operator has required the version of a new cluster, older data cannot lower it.
+func TestRequiredVersionOfNewClusterStays(t *testing.T) {
+	for name, require := range map[string]func(*clusterd.Node) error{
+		"store":    func(n *clusterd.Node) error { return n.ServiceHandle().RequireProtocol(n.Finalized()) },
+		"operator": func(n *clusterd.Node) error { return n.FinalizeUpgrade(context.Background()) },
+	} {
+		cfg := releases(nil, func(i int, c *clusterd.Config) {
+			if i == 3 {
+				c.Services = []clusterd.Service{stored(4)}
+			}
+		})
+		clustertest.Run(t, 2, cfg, func(k *clustertest.Kit) {
+			if err := require(k.Node(2)); err != nil {
+				k.T.Fatal(err)
+			}
+			time.Sleep(time.Second)
+			k.Restart(2)
+			k.Add()
+			k.Settle()
+			if !allFinalized(k, 5) {
+				k.T.Errorf("%s: got version %d finalized, want 5", name, k.Node(1).Finalized())
+			}
+		})
+	}
 }
 
 func TestFinalizeUpgrade(t *testing.T) {
@@ -155,7 +232,8 @@ func TestStoredDataNeedsItsProtocol(t *testing.T) {
 
 // TestFinalizeWithoutAQuorum: what cannot be undone does not happen long after it has failed.
 func TestFinalizeWithoutAQuorum(t *testing.T) {
-	clustertest.Run(t, 3, releases(nil, nil), func(k *clustertest.Kit) {
+	upgraded := releases(nil, func(_ int, c *clusterd.Config) { c.Services = []clusterd.Service{stored(4)} })
+	clustertest.Run(t, 3, upgraded, func(k *clustertest.Kit) {
 		k.Settle()
 		n := k.Node(1)
 		finalize := func(within time.Duration) error {

@@ -57,7 +57,7 @@ type ViewActive struct {
 	Shutdown  bool     // the whole cluster is shutting down, so entities no longer move
 	Members   []Member // the view's members, sorted by address: Up, Leaving, Exiting
 	Protocol  uint32   // newest protocol version that all members support; decreases when an older node joins
-	Finalized uint32   // finalized protocol version, which never decreases
+	Finalized uint32   // finalized protocol version; see clusterd.Node.Finalized
 }
 
 // SelfRemoved reports that this incarnation is no longer a member. It is a node's last event.

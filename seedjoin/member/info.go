@@ -28,7 +28,7 @@ type Info struct {
 	Protocol uint32
 	// Finalized is the protocol version that the member wants finalized, because an operator or its
 	// stored data requires it. In a view it is the finalized version, which is the same for all
-	// members.
+	// members. Zero means that nothing requires a version yet.
 	Finalized uint32
 
 	// Voteless is set only in views, and means that the member has no vote. It is separate from the

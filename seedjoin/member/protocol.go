@@ -7,10 +7,10 @@ import (
 
 // Protocol is the newest cluster protocol version that this build supports. It increases with each
 // release that changes behavior on which members rely.
-const Protocol = 4
+const Protocol = 5
 
-// MinProtocol is the oldest version that this build supports. A new cluster starts with it finalized, and a
-// node joins no cluster that has finalized less.
+// MinProtocol is the oldest version that this build supports. A node joins no cluster that has
+// finalized less.
 const MinProtocol = 4
 
 // Speaks returns the newest protocol version that the member supports, or 1 if it announces none.

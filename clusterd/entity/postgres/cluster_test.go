@@ -50,6 +50,7 @@ type cluster struct {
 	leaveTimeout time.Duration // 0 means the default
 	topics       bool          // the nodes have pubsub.Host
 	services     []clusterd.Service
+	protocol     uint32 // the newest version that new nodes speak; 0 means that of this release
 }
 
 type node struct {
@@ -71,7 +72,7 @@ func (c *cluster) launch(backend entity.Backend) (*node, error) {
 	cfg := clusterd.Config{
 		Name: c.name, Listen: address, Plaintext: true, FoundAlone: len(c.nodes) == 0, Timing: c.timing, LeaveTimeout: c.leaveTimeout,
 		Logger:  slog.New(slog.NewTextHandler(c.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-		Harness: harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed},
+		Harness: harness.Node{Listen: c.network.Listen, Dial: c.network.Dialer(address), Killed: killed, Protocol: c.protocol},
 	}
 	if backend != nil {
 		cfg.Services = []clusterd.Service{c.host.Host(backend, c.handlers...)}

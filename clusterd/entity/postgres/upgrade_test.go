@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
@@ -26,9 +27,11 @@ func TestSystemNodeMigratesSchemaOfStoppedCluster(t *testing.T) {
 			t.Parallel()
 			c, db := newCluster(t), newDatabase(t)
 			backend := small.WithLease(2 * time.Second).New(db.Pool)
+			c.protocol = 4
 			old := c.start(backend)
 			c.add("ada", 5, 5)
 			stop(c, old)
+			c.protocol = 0
 			db.exec(downgrade)
 			c.start(backend)
 			c.must(db.versionDiffers("2 true"))
@@ -67,6 +70,56 @@ func TestSystemNodeRestoresLostMigration(t *testing.T) {
 	c, db := newCluster(t), newDatabase(t)
 	c.start(small.WithLease(2 * time.Second).New(db.Pool))
 	c.eventually(func() error { return errOf(db.Exec(t.Context(), downgrade)) }) // it can deadlock with the node's reads
-	c.eventually(func() error { return db.versionDiffers("2 true") })
+	c.eventually(func() error { return db.versionDiffers("3 true") })
 	c.add("ada", 1, 1)
+}
+
+func (c *cluster) wantFinalized(want uint32) {
+	c.Helper()
+	for _, n := range c.nodes {
+		c.must(differs("the finalized version", n.Finalized(), want))
+	}
+}
+
+// restartAll stops all nodes. It then starts one without a backend, which forms the cluster, and one with it.
+func (c *cluster) restartAll(backend entity.Backend) {
+	c.Helper()
+	for len(c.nodes) > 0 {
+		c.leave(c.nodes[0])
+	}
+	seed := c.start(nil)
+	c.start(backend)
+	c.leave(seed)
+}
+
+func TestSystemNewSchemaHasNewestVersion(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	c, db := newCluster(t), newDatabase(t)
+	c.start(small.New(db.Pool))
+	c.wantFinalized(5)
+	c.add("ada", 1, 1)
+	c.must(db.versionDiffers("3 true"))
+	c.restartAll(small.New(db.Pool))
+	c.wantFinalized(5)
+	c.add("ada", 1, 2)
+}
+
+func TestSystemUpgradeWaitsForFinalization(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	c, db := newCluster(t), newDatabase(t)
+	for run, speaks := range []uint32{4, 5, 4, 5} {
+		c.protocol = speaks
+		c.restartAll(small.New(db.Pool))
+		c.add("ada", 1, run+1)
+		c.wantFinalized(4)
+		c.must(db.versionDiffers("2 true"))
+	}
+	c.must(c.nodes[0].FinalizeUpgrade(t.Context()))
+	c.eventually(func() error { return db.versionDiffers("3 true") })
+	c.restartAll(small.New(db.Pool))
+	c.wantFinalized(5)
+	c.protocol = 4
+	c.must(lacks(errOf(c.launch(small.New(db.Pool))), "use a newer release"))
 }

@@ -22,7 +22,7 @@ import (
 // are good defaults.
 type Config struct {
 	Self   member.Node   // this incarnation; its UID from member.NextUID
-	Info   member.Info   // this node's metadata; Protocol 0 = that of this build, Finalized 0 = member.MinProtocol
+	Info   member.Info   // this node's metadata; Protocol 0 = that of this build, Finalized 0 = it requires no version
 	Timing engine.Timing // zero = Lan
 	Rand   *rand.Rand    // all random choices; owned by the engine from then on
 
@@ -36,7 +36,7 @@ type Config struct {
 	// survives; nil = downing.KeepMajority. Must be the same on all nodes.
 	Downing downing.Strategy
 	// FinalizeUpgrades makes a leader [Finalize] each protocol version that all members speak. A
-	// new cluster then starts with this node's version finalized.
+	// cluster that this node forms then requires this node's version.
 	FinalizeUpgrades bool
 	// Gossip is how news is spread; zero = gossipkind.ByDelegate. Should be the same
 	// on all nodes.
@@ -69,7 +69,6 @@ func (c Config) validated() (Config, error) {
 	}
 	c.Info = c.Info.Canonical()
 	c.Info.Protocol = cmp.Or(c.Info.Protocol, member.Protocol)
-	c.Info.Finalized = max(c.Info.Finalized, member.MinProtocol)
 	if c.Info.Finalized > c.Info.Speaks() {
 		faults = append(faults, fmt.Errorf("engine: Info: protocol version %d is finalized, but this node supports versions up to %d", c.Info.Finalized, c.Info.Speaks()))
 	}

@@ -8,11 +8,18 @@ package membership
 //
 //	view.Finalized() <= view.Protocol()
 //
-// and from one view to the next the finalized version never falls.
+// and from one view to the next the required version never falls.
+//
+// A cluster that is formed without stored data requires no version yet. It counts as new, so the version that
+// its members speak counts as finalized, and older nodes are refused. But it may also be an upgraded cluster
+// that restarts, and whose data is on nodes that have yet to join. The first of those requires its own version,
+// which is the only case in which view.Finalized() falls. A store therefore requires a version before it holds data.
 
-// finalize requests that the newest version which all members speak be finalized.
-func (e *Engine) finalize() {
-	version := e.commonProtocol()
+// finalize requests that a version be finalized. Zero means the newest one that all members speak.
+func (e *Engine) finalize(version uint32) {
+	if version == 0 {
+		version = e.commonProtocol()
+	}
 	// An older joiner may have overtaken a member's request for a newer version. A joiner's own request
 	// must stay, because its stored data may need that version.
 	view := e.views.Decided

@@ -10,10 +10,10 @@ import (
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
-// speaking has the nodes of these names speak version 4 of the protocol, and all others version 5.
+// speaking has the nodes of these names speak version 4 of the protocol, and all others version 5. All require version 4.
 func (p *pump) speaking(older ...string) {
 	p.config = func(c *Config) {
-		c.Info.Protocol = 5
+		c.Info.Protocol, c.Info.Finalized = 5, 4
 		if slices.Contains(older, c.Self.Address[:1]) {
 			c.Info.Protocol = 4
 		}
@@ -103,7 +103,7 @@ func TestFinalizeUpgradesToCommonVersion(t *testing.T) {
 func TestFinalizeAfterOvertakenRequest(t *testing.T) {
 	p := newPump(t, 64)
 	p.config = func(c *Config) {
-		c.Info.Protocol = 6
+		c.Info.Protocol, c.Info.Finalized = 6, 4
 		if c.Self.Address[:1] == "c" {
 			c.Info.Protocol = 5
 		}
@@ -119,7 +119,7 @@ func TestFinalizeByStoredData(t *testing.T) {
 	for _, who := range []string{"a", "c"} {
 		p := newPump(t, 62)
 		p.config = func(c *Config) {
-			c.Info.Protocol = 5
+			c.Info.Protocol, c.Info.Finalized = 5, 4
 			if c.Self.Address[:1] == who {
 				c.Info.Finalized = 5
 			}
@@ -141,7 +141,12 @@ func TestFinalizeAtRandom(t *testing.T) {
 	for seed := range longtest.Pick[uint64](8, 40) {
 		p := newPump(t, 1000+seed)
 		speaks := map[string]uint32{"a": 6, "b": 6, "c": 6}
-		p.config = func(c *Config) { c.Info.Protocol = speaks[c.Self.Address[:1]] }
+		p.config = func(c *Config) { // in every second cluster, the first nodes require no version
+			c.Info.Protocol = speaks[c.Self.Address[:1]]
+			if seed%2 == 0 || c.Info.Protocol < 6 {
+				c.Info.Finalized = 4
+			}
+		}
 		p.cluster("a", "b", "c")
 		p.drop = func(*Message) bool { return p.rng.IntN(20) == 0 }
 		for range 30 {
@@ -159,7 +164,7 @@ func TestFinalizeAtRandom(t *testing.T) {
 			p.run(time.Duration(p.rng.IntN(1500)) * time.Millisecond)
 		}
 		for _, v := range p.decided { // order: each is looked at by itself
-			if v.Finalized() > 4 {
+			if v.Required() > 4 {
 				finalized++
 				break
 			}

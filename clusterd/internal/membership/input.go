@@ -55,7 +55,9 @@ type Shutdown struct{}
 // Finalize is an operator's request to end an upgrade. A view then finalizes the newest protocol
 // version that all members speak, and older nodes can no longer join. Until then members may roll
 // back to the previous release.
-type Finalize struct{}
+type Finalize struct {
+	Version uint32 // if not 0, it replaces the newest version
+}
 
 // Recover is an operator's assertion that the unreachable members are gone for good, though they
 // were a majority. This node and the reachable members continue under a new branch of the cluster's

@@ -299,8 +299,8 @@ func (p *pump) checkNew(v *memberstate.View) {
 	if v.Finalized() > v.Protocol() {
 		p.t.Fatalf("view %d has protocol version %d finalized and a member that speaks only %d", v.Number, v.Finalized(), v.Protocol())
 	}
-	if before := p.decided[v.Number-1]; before != nil && before.Finalized() > v.Finalized() {
-		p.t.Fatalf("the finalized version falls from %d to %d in view %d", before.Finalized(), v.Finalized(), v.Number)
+	if before := p.decided[v.Number-1]; before != nil && before.Required() > v.Required() {
+		p.t.Fatalf("the required version falls from %d to %d in view %d", before.Required(), v.Required(), v.Number)
 	}
 }
 

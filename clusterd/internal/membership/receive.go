@@ -56,7 +56,7 @@ func (e *Engine) dispatchCommand(in Input) error {
 	case Shutdown:
 		e.requestShutdown()
 	case Finalize:
-		e.finalize()
+		e.finalize(in.Version)
 		return nil
 	case Recover:
 		return e.recover()

@@ -51,7 +51,7 @@ func (n consensusNode) Activated(v *memberstate.View) {
 
 func (n consensusNode) ActivatedAsLeader() {
 	if n.e.cfg.FinalizeUpgrades {
-		n.e.finalize()
+		n.e.finalize(0)
 	}
 }
 

@@ -100,7 +100,7 @@ func (d *Driver) claimAndLoad(ctx context.Context, chain *pgstore.Chain, claims 
 	if len(claimed) == 0 {
 		return nil, nil, err
 	}
-	if err := d.syncVersion(ctx); err != nil {
+	if err := d.syncVersion(ctx); err != nil && !errors.Is(err, pgstore.ErrNotRecorded) { // maintainSchema reports that
 		return nil, nil, err
 	}
 	var shards []int

@@ -60,6 +60,7 @@ type Driver struct {
 	workers sync.WaitGroup
 
 	reconcileNow, renewNow, claimNow, writeNow signal
+	maintainNow                                signal
 	recovery                                   sync.Mutex // lets failing shards use only one connection
 
 	epoch       atomic.Int64 // of all current runs, which share a chain
@@ -77,6 +78,7 @@ type Driver struct {
 	counters
 
 	schemaFault fault // set while the schema needs a migration that this node may not run
+	unused      bool  // the schema may be new, and lack its protocol version; owned by the goroutine that renews
 
 	// mu guards the following fields, and all calls of entities.Shard. It is not held during I/O.
 	mu       sync.Mutex
@@ -97,7 +99,7 @@ type Driver struct {
 func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.Application, cfg Config) (err error) {
 	d := &Driver{
 		cfg: cfg, db: db, node: n, log: proclimit.Logger(n.System().Log()), shards: make([]shard, db.Shards), skipped: map[int]time.Time{},
-		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(),
+		reconcileNow: newSignal(), renewNow: newSignal(), claimNow: newSignal(), writeNow: newSignal(), maintainNow: newSignal(),
 	}
 	d.entityLoads, d.keyLoads, d.itemLoads = newLoader(d, db.LoadEntities), newLoader(d, db.LoadKeys), newLoader(d, db.LoadItems)
 	d.table = ownership.NewTable(d.self(), db.Shards)
@@ -118,8 +120,11 @@ func Install(ctx context.Context, n *clusterd.Node, db *pgstore.DB, app *typed.A
 	}
 	health.Register(n.System(), d.findings)
 	health.Register(n.System(), d.schemaFindings)
+	if d.unused = db.Protocol == 0; !d.unused {
+		err = h.RequireProtocol(db.Protocol)
+	}
 	return errors.Join(
-		h.RequireProtocol(pgstore.Protocol),
+		err,
 		h.PublishMeta(entities.PostgresMeta.Key, entities.PostgresMeta.Value),
 		// Package durable compares this key too, so nodes with another backend or schema are refused.
 		h.Compare("durable.shards", fmt.Sprintf("%d in the PostgreSQL schema with store_id %d", db.Shards, db.ID)),
@@ -148,7 +153,7 @@ func (d *Driver) start() {
 	repeat(claimInterval, d.claimNow, d.claimWanted)
 	repeat(d.cfg.Lease, nil, d.sweep)
 	repeat(d.cfg.Lease, nil, d.reportKeyExpiries)
-	repeat(d.cfg.Lease, nil, d.maintainSchema)
+	repeat(d.cfg.Lease, d.maintainNow, d.maintainSchema)
 	for range d.cfg.Writers {
 		d.workers.Go(func() { d.write(ctx) })
 		d.workers.Go(func() { d.entityLoads.run(ctx) })

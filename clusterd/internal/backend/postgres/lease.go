@@ -58,6 +58,9 @@ func (d *Driver) renew(ctx context.Context) {
 	}
 	limited, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
 	defer cancel()
+	if d.unused { // after the first renewal, a schema without a version looks like that of an older release
+		d.unused = d.syncVersion(limited) != nil
+	}
 	if succeeds {
 		d.noteError(ctx, "release the schema", d.db.Release(limited, former.Tenure, former.View))
 	}

@@ -25,6 +25,9 @@ func (d *Driver) ViewActive(v clusterd.ViewActive) {
 			d.table = ownership.NewTable(d.self(), len(d.shards))
 		}
 		d.table.SetView(v.Number, hostsOf(v, d.table.Hosts(), d.callersStopping))
+		if d.view.Finalized != 0 && v.Finalized > d.view.Finalized {
+			d.maintainNow.raise()
+		}
 		d.view = v
 		d.compareVersions()
 	})

@@ -28,7 +28,7 @@ type Config struct {
 func (c Config) parts() (membership.Config, seedjoin.Config) {
 	e, j := c.Config, c.Join
 	v := cmp.Or(j.Versions, seedjoin.Versions{Min: member.MinProtocol, Max: member.Protocol})
-	e.Info.Protocol, e.Info.Finalized = v.Max, v.Min
+	e.Info.Protocol = v.Max
 	t := cmp.Or(e.Timing, engine.Lan())
 	j.Self, j.Info, j.Without, j.Versions = e.Self, e.Info, disabledJoinRules(e.Without), v
 	j.Found, j.Retry, j.GiveUp = t.Found, t.Retry, t.GiveUp

@@ -9,10 +9,18 @@ func (v *View) Protocol() uint32 {
 	return minVersion(v, (*member.Info).Speaks)
 }
 
-// Finalized returns the finalized protocol version, at least 1. Every member of this view and of
-// all later views supports it.
+// Finalized returns the finalized protocol version. Every member of this view and of all later views
+// supports it. Until a version is [View.Required], it is the one that all members speak.
 func (v *View) Finalized() uint32 {
-	return minVersion(v, func(i *member.Info) uint32 { return max(1, i.Finalized) })
+	if required := v.Required(); required != 0 {
+		return required
+	}
+	return v.Protocol()
+}
+
+// Required returns the highest protocol version that a member has required so far, or 0. It never decreases.
+func (v *View) Required() uint32 {
+	return minVersion(v, func(i *member.Info) uint32 { return i.Finalized })
 }
 
 func minVersion(v *View, of func(*member.Info) uint32) uint32 {

@@ -92,6 +92,9 @@ func copyShards(ctx context.Context, from source, to *pgstore.Import, progress f
 	if to.Rows == (pgstore.RowCounts{}) {
 		return r, errors.New("the source has no typed entities; kinds of package durable cannot be copied")
 	}
+	if err := to.RequireProtocol(ctx, from.Protocol); err != nil {
+		return r, err
+	}
 	if err := to.DeleteDiscardedOffsets(ctx); err != nil {
 		return r, fmt.Errorf("delete outdated sink offsets: %w", err)
 	}

@@ -19,6 +19,8 @@ type DB struct {
 	ID int64
 	// Shards is the number of shards.
 	Shards int
+	// Protocol is the protocol version that the data required when [Open] ran, or 0 if the schema was unused.
+	Protocol uint32
 
 	conns   *connpool.Pool
 	schema  string

@@ -79,6 +79,14 @@ func BeginImport(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*Import, 
 	return im, nil
 }
 
+// RequireProtocol records the protocol version of the source.
+func (im *Import) RequireProtocol(ctx context.Context, protocol uint32) error {
+	if im.Repeated || versionFor(protocol) <= minVersion {
+		return nil
+	}
+	return im.db.Finalize(ctx, "", protocol)
+}
+
 // importPause leaves time to read a large shard between two statements.
 const importPause = 5 * time.Minute
 

@@ -45,7 +45,7 @@ func Open(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, error) {
 	register := func(ctx context.Context, tx pgx.Tx) error { return db.register(ctx, tx, cfg) }
 	upgradable := func(ctx context.Context, tx pgx.Tx) error { return db.checkUpgradable(ctx, tx, cfg.Abandoned) }
 	err = db.conns.Transact(ctx, connpool.Write, func(tx pgx.Tx) error {
-		for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.create, db.checkPrivileges, register, upgradable, db.complete} {
+		for _, step := range []func(context.Context, pgx.Tx) error{db.checkServer, db.create, db.checkPrivileges, register, upgradable, db.complete, db.readProtocol} {
 			if err := step(ctx, tx); err != nil {
 				return err
 			}

@@ -19,11 +19,11 @@ func (*UnfinalizedError) Error() string {
 		`once it runs release 510fe830, or stop all nodes and start all of them with this release`
 }
 
-// checkUpgradable returns an [UnfinalizedError] unless the schema has the latest version, or its lease is
+// checkUpgradable returns an [UnfinalizedError] unless the schema has at least minVersion, or its lease is
 // released or has the counter abandoned. In those cases no cluster can take the lease until tx ends.
 func (db *DB) checkUpgradable(ctx context.Context, tx pgx.Tx, abandoned int64) error {
 	var version int
-	if err := tx.QueryRow(ctx, qualify(readVersion, db.schema)).Scan(&version); err != nil || version == latestVersion {
+	if err := tx.QueryRow(ctx, qualify(readVersion, db.schema)).Scan(&version); err != nil || version >= minVersion {
 		return err
 	}
 	if _, err := db.missingSteps(ctx, tx); err != nil { // the old cluster could not finalize either
@@ -41,7 +41,7 @@ func (db *DB) checkUpgradable(ctx context.Context, tx pgx.Tx, abandoned int64) e
 	return held
 }
 
-// complete migrates a schema that no node of an older version is using, and records latestVersion.
+// complete migrates a schema that no node of an older version is using, and records minVersion.
 func (db *DB) complete(ctx context.Context, tx pgx.Tx) error {
 	missing, err := db.missingSteps(ctx, tx)
 	if err != nil {
@@ -53,10 +53,10 @@ func (db *DB) complete(ctx context.Context, tx pgx.Tx) error {
 		}
 	}
 	var version int
-	if err := tx.QueryRow(ctx, qualify(readVersion, db.schema)).Scan(&version); err != nil || version == latestVersion {
+	if err := tx.QueryRow(ctx, qualify(readVersion, db.schema)).Scan(&version); err != nil || version >= minVersion {
 		return err // the user needs no privilege to insert
 	}
-	_, err = tx.Exec(ctx, qualify(`INSERT INTO pando.migrations (version) VALUES ($1) ON CONFLICT DO NOTHING`, db.schema), latestVersion)
+	_, err = tx.Exec(ctx, qualify(`INSERT INTO pando.migrations (version) VALUES ($1) ON CONFLICT DO NOTHING`, db.schema), minVersion)
 	return err
 }
 

@@ -5,23 +5,37 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/pando-go/pando/clusterd/internal/backend/postgres/connpool"
 )
 
-// A new version of the schema arrives in two steps. [DB.Migrate] adds tables and columns, which nodes that use
-// the previous version ignore. [DB.Finalize] then records latestVersion in the table migrations, which those
-// nodes refuse. This release cannot serve from version 1, so [Open] takes both steps for such a schema.
-const latestVersion = 2
+// The table migrations records the finalized protocol version, so that it outlasts all nodes. A release refuses a
+// schema version that it does not know.
+//
+// New tables and columns arrive in two steps. [DB.Migrate] adds them, and nodes that use the previous version ignore
+// them. [DB.Finalize] then records the version. This release cannot serve from version 1, so [Open] takes both steps
+// for such a schema.
+const (
+	minVersion     = 2 // has all tables, and stands for protocol version 4
+	latestVersion  = 3 // stands for protocol version 5
+	protocolOffset = 2 // from a schema version to its protocol version
+)
 
-// Protocol is the protocol version for which the record of latestVersion stands, so that it outlasts all nodes.
-const Protocol = 4
+// versionFor returns the schema version that stands for a protocol version.
+func versionFor(protocol uint32) int { return min(int(protocol)-protocolOffset, latestVersion) }
 
 const (
 	readVersion   = `SELECT greatest(max(version), 0) FROM pando.migrations`
-	recordVersion = `INSERT INTO pando.migrations (version) SELECT $1::int FROM pando.cluster WHERE holder = $2 FOR SHARE ON CONFLICT DO NOTHING`
+	recordVersion = `INSERT INTO pando.migrations (version) SELECT $1::int FROM pando.cluster WHERE holder IN ($2, '') FOR SHARE ON CONFLICT DO NOTHING`
 )
 
 // ErrNotMigrated means that the schema lacks objects or grants that the database user may not add.
 var ErrNotMigrated = errors.New("the database user may not migrate the schema")
+
+// ErrNotRecorded is the [ErrNotMigrated] of a schema that can serve, but lacks its cluster's protocol version.
+var ErrNotRecorded = fmt.Errorf("%w to record the finalized protocol version", ErrNotMigrated)
 
 func checkVersion(version int) error {
 	if version > latestVersion {
@@ -54,7 +68,7 @@ func (db *DB) progressArgs() []any {
 	for _, s := range migration {
 		relations, columns, isTable = append(relations, s.relation), append(columns, s.column), append(isTable, s.isTable)
 	}
-	return []any{db.schema, relations, columns, isTable, latestVersion}
+	return []any{db.schema, relations, columns, isTable, minVersion}
 }
 
 // check returns ErrNotMigrated unless the user can complete the migration and use the result.
@@ -96,25 +110,44 @@ func (db *DB) Migrate(ctx context.Context) error {
 	return nil
 }
 
-// Finalized reports whether the schema records latestVersion. That can become false if the database loses
+// Finalized returns the protocol version that the schema records, or 0. That can decrease if the database loses
 // commits. It returns an error if a newer release has recorded its version.
-func (db *DB) Finalized(ctx context.Context) (bool, error) {
+func (db *DB) Finalized(ctx context.Context) (protocol uint32, _ error) {
 	var version int
 	tx := db.begin()
 	tx.queue(readVersion).scan(&version)
-	if err := tx.run(ctx); err != nil {
-		return false, err
+	if err := tx.run(ctx); err != nil || version < minVersion {
+		return 0, err
 	}
-	return version == latestVersion, checkVersion(version)
+	return uint32(version + protocolOffset), checkVersion(version)
 }
 
-// Finalize migrates the schema and records latestVersion, if the cluster with this identity holds the
+// Finalize migrates the schema and records a protocol version, unless a cluster with another identity holds the
 // schema. A cluster that only waits for it must not lock out the one that serves.
-func (db *DB) Finalize(ctx context.Context, identity string) error {
+func (db *DB) Finalize(ctx context.Context, identity string, protocol uint32) error {
+	const insufficientPrivilege = "42501"
 	if err := db.Migrate(ctx); err != nil {
 		return err
 	}
 	tx := db.begin()
-	tx.queue(recordVersion, latestVersion, identity)
-	return tx.run(ctx)
+	tx.queue(recordVersion, versionFor(protocol), identity)
+	err := tx.run(ctx)
+	if connpool.HasCode(err, insufficientPrivilege) {
+		return fmt.Errorf(`%w; as the owner of the tables, run the SQL that "pandoctl postgres-sql -schema %s" prints`, ErrNotRecorded, db.schema)
+	}
+	return err
+}
+
+// readProtocol sets db.Protocol. A schema is unused if no cluster has leased it, and no import has filled it.
+func (db *DB) readProtocol(ctx context.Context, tx pgx.Tx) error {
+	var version int
+	var used bool
+	err := tx.QueryRow(ctx, qualify(`SELECT (`+readVersion+`), counter > 0 FROM pando.cluster`, db.schema)).Scan(&version, &used)
+	if used = used || version > minVersion; err == nil && !used {
+		err = tx.QueryRow(ctx, qualify(`SELECT EXISTS (SELECT FROM pando.entities)`, db.schema)).Scan(&used)
+	}
+	if used {
+		db.Protocol = uint32(version + protocolOffset)
+	}
+	return err
 }

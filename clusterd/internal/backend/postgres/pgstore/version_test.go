@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
+	"github.com/pando-go/pando/clusterd/internal/entities/durablepb"
 	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
@@ -60,12 +61,14 @@ func TestMigrationScansNoExistingTable(t *testing.T) {
 	}
 }
 
-func TestSystemUnusedSchemaHasLatestVersion(t *testing.T) {
+func TestSystemUnusedSchemaHasAllTables(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
 	pool := poolAfter(t, postgrestest.Database(t), must(Config{Schema: "user"}.SQL()))
 	for _, schema := range []string{DefaultSchema, "user"} {
-		must(Open(t.Context(), pool, Config{Schema: schema}))
+		if got := must(Open(t.Context(), pool, Config{Schema: schema})).Protocol; got != 0 {
+			t.Errorf("schema %s requires protocol version %d, want none", schema, got)
+		}
 		wantVersion(t, pool, schema, 2)
 	}
 }
@@ -112,6 +115,23 @@ func TestSystemImportMigratesVersion1(t *testing.T) {
 	wantVersion(t, pool, DefaultSchema, 2)
 }
 
+func TestSystemImportKeepsProtocolVersion(t *testing.T) {
+	longtest.OrRace(t)
+	t.Parallel()
+	for _, protocol := range []uint32{4, 5} {
+		pool := newPool(t)
+		im := must(BeginImport(t.Context(), pool, Config{Shards: 1}))
+		defer im.Close()
+		kinds := []*durablepb.Kind{{Name: "typed:page", Entities: []*durablepb.Entity{{Id: "a"}}}}
+		wantErr(t, im.Shard(t.Context(), 0, &durablepb.Shard{Kinds: kinds}), nil)
+		wantErr(t, im.RequireProtocol(t.Context(), protocol), nil)
+		wantErr(t, im.Commit(t.Context()), nil)
+		if got := must(Open(t.Context(), pool, Config{})).Protocol; got != protocol {
+			t.Errorf("got protocol version %d, want %d", got, protocol)
+		}
+	}
+}
+
 func TestSystemOnlyHolderFinalizesSchema(t *testing.T) {
 	longtest.OrRace(t)
 	t.Parallel()
@@ -119,8 +139,8 @@ func TestSystemOnlyHolderFinalizesSchema(t *testing.T) {
 	db := must(Open(t.Context(), pool, Config{}))
 	must(pool.Exec(t.Context(), `UPDATE pando.cluster SET holder = 'a'; DELETE FROM pando.migrations WHERE version > 1`))
 	for _, identity := range []string{"b", "a"} {
-		wantErr(t, db.Finalize(t.Context(), identity), nil)
-		if got, want := must(db.Finalized(t.Context())), identity == "a"; got != want {
+		wantErr(t, db.Finalize(t.Context(), identity, 5), nil)
+		if got, want := must(db.Finalized(t.Context())) == 5, identity == "a"; got != want {
 			t.Errorf("cluster %s: got finalized %v, want %v", identity, got, want)
 		}
 	}
@@ -131,7 +151,7 @@ func TestSystemRunningNodeNoticesNewerSchema(t *testing.T) {
 	t.Parallel()
 	pool := poolAfter(t, postgrestest.Database(t), usedVersion1)
 	db := must(Open(t.Context(), pool, Config{}))
-	must(pool.Exec(t.Context(), `INSERT INTO pando.migrations (version) VALUES (3)`))
+	must(pool.Exec(t.Context(), `INSERT INTO pando.migrations (version) VALUES (4)`))
 	if _, err := db.Finalized(t.Context()); !strings.Contains(fmt.Sprint(err), "use a newer release") {
 		t.Errorf("got %v, want a refusal", err)
 	}
@@ -172,6 +192,9 @@ func TestSystemScriptMigratesForRestrictedRole(t *testing.T) {
 		must(Open(t.Context(), app, Config{}))
 		wantVersion(t, owner, DefaultSchema, 2)
 	}
+
+	must(owner.Exec(t.Context(), `REVOKE INSERT ON pando.migrations FROM "my app"`))
+	wantErr(t, must(Open(t.Context(), app, Config{})).Finalize(t.Context(), "a", 5), ErrNotRecorded)
 
 	must(owner.Exec(t.Context(), `CREATE ROLE reports; GRANT SELECT ON pando.cluster TO reports, PUBLIC;
 		INSERT INTO pando.join_secret (secret) VALUES (repeat('x', 32));`+must(Config{}.SQL())))

@@ -20,7 +20,7 @@ func (d *draft) classifyJoiners() {
 			d.remove(r.Node, r.Wanted)
 		case r.Own.Leaving || d.next.Shutdown:
 			d.remove(r.Node, member.CauseLeft)
-		case r.Own.Info.Speaks() < d.finalized:
+		case r.Own.Info.Speaks() < d.View.Finalized():
 			d.remove(r.Node, member.CauseDown) // it was let in while the upgrade was being finalized
 		case d.CanBecomeUp(r):
 			d.joiners = append(d.joiners, r)

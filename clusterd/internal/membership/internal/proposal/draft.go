@@ -56,7 +56,7 @@ func (b *Builder) Next(cfg *Config, s *Situation) (next *memberstate.View, due t
 		}
 		return nil, due
 	}
-	d := &draft{Config: cfg, Situation: s, builder: b, converged: converged, next: *s.View, finalized: s.View.Finalized()}
+	d := &draft{Config: cfg, Situation: s, builder: b, converged: converged, next: *s.View, finalized: s.View.Required()}
 	d.next.Number++
 	d.next.Members = make([]member.Entry, 0, len(s.View.Members))
 	d.build()
@@ -102,7 +102,7 @@ type draft struct {
 
 	nonVotingAllowed bool // see allowsNonVoting
 	versions         versionRange
-	finalized        uint32 // the version that the view says is finalized
+	finalized        uint32 // the version that the view requires; 0 = none yet
 }
 
 func (d *draft) build() {

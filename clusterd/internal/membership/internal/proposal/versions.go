@@ -13,6 +13,9 @@ func (s *versionRange) add(i *member.Info) bool {
 	if next.protocol < next.finalized {
 		return false
 	}
+	if next.finalized == 0 && i.Speaks() != s.protocol { // an upgrade begins, and must not finalize itself
+		next.finalized = next.protocol
+	}
 	*s = next
 	return true
 }
