@@ -72,13 +72,13 @@ func (c *cluster) config(node int) clusterd.Config {
 	if c.typed != nil {
 		entities = entity.Host(embedded.New(cfg, append(kinds, keyedNotes)...), c.typed.handlers()...)
 	}
-	return clusterd.Config{Seeds: []string{"n1:1"}, Logger: c.logger, Services: []clusterd.Service{
+	return clusterd.Config{Seeds: []string{"n1:1"}, Logger: c.logger, Services: append([]clusterd.Service{
 		entities,
 		ring.Host(ring.Config{Store: open("ring")}),
 		replicated.Host(replicated.StoredIn(open("replicated")), highScores),
 		sharding.Host(echoes),
 		pubsub.Host(),
-	}}
+	}, c.typed.savedServices()...)}
 }
 
 // startNodes starts the remaining nodes, and waits until all are healthy.

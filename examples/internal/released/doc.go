@@ -13,9 +13,10 @@
 // Later releases have added these, and the table releases in stores_test.go says which features their data uses:
 //
 //	typed-pebble.zip      like finalized.zip, plus typed entities with idempotency keys, timers, pending and parked
-//	                      sends, tasks, a job, histories, feeds, maps, an index, permits and purges
+//	                      sends, tasks, a job, histories, feeds, maps, an index, permits and purges,
+//	                      and saved entities with their states and timers
 //	cluster-backup.zip    a backup of that whole cluster
-//	postgres.sql          the same typed entities in PostgreSQL, with a projection into a table
+//	postgres.sql          a dump of the same typed and saved entities in PostgreSQL, with a projection into a table
 //	types.json            a file of entitytest.CheckTypes
 //	app.zip               the directories of a development node and a production node of package app
 //	unfinished-purge.zip  the stores of nodes that were killed between the turns of a purge

@@ -50,6 +50,7 @@ func checkPostgres(t *testing.T, dump []byte) {
 		time.Sleep(time.Until(dueTime.Add(5 * time.Second)))
 		c.checkTyped(true)
 		c.checkTypedAcceptsWrites()
+		equal(c.T, "finalized version", int(c.Node(1).Finalized()), max(releases[releaseOf(t)].protocol, rowsProtocol))
 		c.awaitProjection(labelLog)
 		for query, want := range map[string]string{
 			"SELECT string_agg(label, '' ORDER BY id, position) FROM label_log":                     "abc" + "a" + "abc",
@@ -82,7 +83,7 @@ func runOnPostgres(t *testing.T, url string, app *typedApp, f func(*cluster, *pg
 	clustertest.Run(t, 0, func(int) clusterd.Config {
 		projection := entity.ProjectInto(postgres.Sink(pool), labelLog, entity.OnEvent(labeled, app.logLabel))
 		host := entity.Host(postgres.Config{Shards: 2}.New(pool), append(app.handlers(), projection)...)
-		return clusterd.Config{Seeds: []string{"n1:1"}, Services: []clusterd.Service{host}}
+		return clusterd.Config{Seeds: []string{"n1:1"}, Services: append([]clusterd.Service{host}, app.savedServices()...)}
 	}, func(k *clustertest.Kit) {
 		if app.upgraded {
 			time.Sleep(time.Until(upgradeTime))

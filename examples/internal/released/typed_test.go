@@ -22,6 +22,7 @@ func (c *cluster) writeProjected() {
 func (c *cluster) writeTyped(group string) {
 	c.writeShelves(group)
 	c.writePurges(group)
+	c.writeSaved(group)
 	c.script(group+"city", "add zürich", `add "<&>"`)
 	c.script(group+"deleted", "add a", "at-downtime b")
 	c.script(group+"deleted", "delete")
@@ -88,6 +89,9 @@ func (c *cluster) checkTyped(due bool) {
 		if c.typed.hasPurges {
 			c.checkPurges(group)
 		}
+		if c.typed.hasSaved {
+			c.checkSaved(group, due)
+		}
 	}
 	c.wantPage("job", "12:30AM")
 	c.wantProjected("a", "b")
@@ -115,6 +119,9 @@ func (c *cluster) checkTypedAcceptsWrites() {
 		c.saveDraft(group+"draft", "new")
 		if c.typed.hasShelves {
 			c.checkShelvesAcceptWrites(group)
+		}
+		if c.typed.hasSaved {
+			c.checkSavedAcceptsWrites(group)
 		}
 	}
 	c.wantProjected("a", "b", "c")

@@ -76,9 +76,10 @@ type features struct {
 	hasShelves bool // whether it uses the features of protocol version 4
 	hasPurges  bool // whether it purges entities, and the types of its fields are recorded
 	keepsEmpty bool // whether its purges have kept the empty replies
+	hasSaved   bool // whether it has saved entities
 }
 
-var allFeatures = features{hasShelves: true, hasPurges: true, keepsEmpty: true}
+var allFeatures = features{hasShelves: true, hasPurges: true, keepsEmpty: true, hasSaved: true}
 
 // recordingApp returns the program with which the newest release writes its data.
 func recordingApp() *typedApp {
@@ -95,7 +96,7 @@ func upgradedAppWith(f features) *typedApp {
 }
 
 func (app *typedApp) handlers() []entity.Handler {
-	return slices.Concat(app.pageHandlers(), app.labelHandlers(), app.shelfHandlers(), app.visitorHandlers(), []entity.Handler{
+	return slices.Concat(app.pageHandlers(), app.labelHandlers(), app.shelfHandlers(), app.visitorHandlers(), app.savedHandlers(), []entity.Handler{
 		saveDraft.Handle(func(c *entity.Context[page], word string) (string, error) { return c.State.add(word), nil }),
 		entity.Job("nightly", "30 0 * * *", "UTC", func(a *entity.Attempt, planned time.Time) error {
 			return addWord.Call(a, a, "job", planned.UTC().Format(time.Kitchen), entity.Key(a.Key))

@@ -8,8 +8,7 @@ import (
 
 // TestSystemUpgradeActors rolls a cluster of plain actors on package app forward and back, while a client of
 // each build sends to them. The nodes have no store, so a state survives only by moving. No ask may fail. After
-// each step, the clients check the values in every state and use its refs: see testdata/actors. The first new node waits
-// until the cluster is finalized.
+// each step, the clients check the values in every state and use its refs: see testdata/actors.
 func TestSystemUpgradeActors(t *testing.T) {
 	from, to := startParallel(t)
 	c := newCluster(t, "actors", nil, safeToStop)
@@ -26,21 +25,17 @@ func TestSystemUpgradeActors(t *testing.T) {
 		return c.startCheckingClient(name, cmd)
 	}
 	c.form(from)
-	checkReleased := startClient("released", from)
-	checkReleased()
-	c.replaceRefused(2, to)
-	c.finalize(from)
-	c.settle()
-	checkPresent := startClient("present", to)
+	checkReleased, checkPresent := startClient("released", from), startClient("present", to)
 	check := func() {
 		checkReleased()
 		checkPresent()
 	}
 	check()
-	for node := range nodes - 1 {
+	for node := range nodes {
 		c.replace(node, to)
 		check()
 	}
+	c.awaitProtocol(protocol)
 	for node := range nodes {
 		c.replace(node, from)
 		check()

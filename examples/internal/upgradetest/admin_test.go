@@ -6,31 +6,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os/exec"
 	"strings"
-	"testing"
 
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
 const adminToken = "token-of-the-upgrade-test"
 
-// finalize takes the steps that the changelog prescribes before the rolling upgrade of a cluster that was never finalized.
-func (c *cluster) finalize(released build) {
-	c.t.Helper()
-	c.awaitProtocol(1)
-	runPandoctl(c.t, released, "-admin", c.admin[1], "finalize")
-	proctest.Eventually(c.t, settleTime, func() error {
-		if status, err := pandoctl(released, "-admin", c.admin[1], "status"); err != nil || strings.Contains(status, "replicas to the new storage format") {
-			return fmt.Errorf("got the status %s, %v; want no conversion", status, err)
-		}
-		return nil
-	})
-	c.awaitProtocol(protocol)
-	c.tell("the cluster is finalized")
-}
-
-// awaitProtocol waits until the second node reports a finalized protocol version. That version never falls.
+// awaitProtocol waits until the second node reports a finalized protocol version.
 func (c *cluster) awaitProtocol(want uint32) {
 	c.t.Helper()
 	proctest.Eventually(c.t, settleTime, func() error {
@@ -57,9 +40,21 @@ func safeToStop(c *cluster) error {
 	return nil
 }
 
+// command sends a command to a node's admin service.
+func (c *cluster) command(node int, route string) {
+	c.t.Helper()
+	if _, err := c.request(http.MethodPost, node, route); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
 // ask returns the reply of a node's admin service.
 func (c *cluster) ask(node int, route string) ([]byte, error) {
-	request, err := http.NewRequest(http.MethodGet, "http://"+c.admin[node]+route, nil)
+	return c.request(http.MethodGet, node, route)
+}
+
+func (c *cluster) request(method string, node int, route string) ([]byte, error) {
+	request, err := http.NewRequest(method, "http://"+c.admin[node]+route, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -70,26 +65,8 @@ func (c *cluster) ask(node int, route string) ([]byte, error) {
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	if response.StatusCode != http.StatusOK {
+	if response.StatusCode/100 != 2 {
 		return nil, fmt.Errorf("node %d: %s: %s: %s", node, route, response.Status, strings.TrimSpace(string(body)))
 	}
 	return body, err
-}
-
-// pandoctl runs the release's pandoctl, and returns what it printed.
-func pandoctl(released build, args ...string) (string, error) {
-	cmd := exec.Command(released.program("pandoctl"), args...)
-	cmd.Env = []string{"PANDO_TOKEN=" + adminToken}
-	out, err := cmd.CombinedOutput()
-	return string(out), err
-}
-
-// runPandoctl is like pandoctl for a command that must succeed.
-func runPandoctl(t *testing.T, released build, args ...string) string {
-	t.Helper()
-	out, err := pandoctl(released, args...)
-	if err != nil {
-		t.Fatalf("pandoctl %s: %v\n%s", strings.Join(args, " "), err, out)
-	}
-	return out
 }

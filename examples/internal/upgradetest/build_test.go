@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	releaseCommit = "510fe830d904bef97299acac8d0fc02d05dbea26" // the latest release
+	releaseCommit = "14e64c4c6b3f760cb4f2b6adc152809d78a41f39" // the latest release
 	protocol      = 4                                          // the highest protocol version of that release
 	moduleRoot    = "../../.."
 	testdata      = "examples/internal/upgradetest/testdata"
@@ -86,7 +86,7 @@ func buildPresent() (build, error) {
 	return b, goBuild(moduleRoot, b.dir, buildArgs(version))
 }
 
-// buildRelease returns the programs of the release, and its pandoctl, from the cache. It builds them if they are missing.
+// buildRelease returns the programs of the release from the cache. It builds them if they are missing.
 func buildRelease() (build, error) {
 	version, err := versionOf(releaseCommit)
 	if err != nil {
@@ -96,7 +96,7 @@ func buildRelease() (build, error) {
 	if err != nil {
 		return build{}, err
 	}
-	args := append(buildArgs(version), "./clusterd/pandoctl")
+	args := buildArgs(version)
 	key, err := buildKey(args, files)
 	if err != nil {
 		return build{}, err

@@ -20,7 +20,6 @@ func TestSystemUpgradeChat(t *testing.T) {
 	from, to := startParallel(t)
 	c := newCluster(t, "chat", func(c *cluster, node int) []string { return []string{"-http", c.public[node]} }, membersSettled)
 	c.form(from)
-	c.finalize(from)
 	var all []*room
 	for i := range rooms {
 		all = append(all, openRoom(t, fmt.Sprint("room", i), c.public[i%nodes], from, to))

@@ -31,6 +31,7 @@ type cluster struct {
 	settled        func(c *cluster) error  // nil once everything is served
 	process        [nodes]*proctest.Process
 	runs           [nodes]build
+	clients        []*proctest.Process
 	begun          time.Time
 }
 

@@ -20,7 +20,6 @@ func TestSystemUpgradeCQL(t *testing.T) {
 	}, peersSettled)
 	c.form(from)
 	c.cql(0, "CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'SimpleStrategy', 'replication_factor': 3}")
-	c.awaitProtocol(protocol) // the first keyspace has finalized the cluster
 	tables := []string{c.fillTable(0, "shop.before")}
 	for _, b := range []build{to, from} {
 		for node := range nodes {

@@ -12,7 +12,7 @@ import (
 	"github.com/pando-go/pando/examples/internal/proctest"
 )
 
-// TestSystemUpgradeKV finalizes a released key-value server under load, and then rolls it forward and back.
+// TestSystemUpgradeKV rolls a key-value server forward and back under load.
 func TestSystemUpgradeKV(t *testing.T) {
 	from, to := startParallel(t)
 	for _, level := range []string{"quorum", "memory"} {
@@ -23,14 +23,13 @@ func TestSystemUpgradeKV(t *testing.T) {
 	}
 }
 
-// TestSystemUpgradeKVAtOnce kills all nodes of a cluster that was never finalized, and starts them with the
+// TestSystemUpgradeKVAtOnce kills all nodes of a cluster, and starts them with the
 // present version. It then returns to the release in the same way.
 func TestSystemUpgradeKVAtOnce(t *testing.T) {
 	proctest.FullOnly(t)
 	from, to := startParallel(t)
 	c := newKV(t, "quorum")
 	c.form(from)
-	c.awaitProtocol(1)
 	kept := &ledger{t: t, addresses: c.public}
 	for _, b := range []build{to, from} {
 		kept.write("before all nodes ran " + b.version)
@@ -63,7 +62,6 @@ func rollKV(t *testing.T, level string, from, to build) {
 	kept := &ledger{t: t, addresses: c.public}
 	kept.write("before the roll")
 	l := startLoad(t, c.public)
-	c.finalize(from)
 	step := func(node int, b build) {
 		t.Helper()
 		c.replace(node, b)

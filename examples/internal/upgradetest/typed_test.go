@@ -7,21 +7,19 @@ import (
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/entity/postgres/postgrestest"
-	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/internal/proctest"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
-// TestSystemUpgradeTyped rolls typed entities forward and back on both backends, while a client of each
-// build calls them. No call may fail. After each step, the clients check that every call, timer, send,
-// task and event has taken effect exactly once: see testdata/typed. Two embedded nodes begin on bbolt.
+// TestSystemUpgradeTyped rolls plain, saved and typed entities forward and back on both backends, while a client of
+// each build calls them. No call may fail. After each step, the clients check that every call, timer, send, task and
+// event has taken effect exactly once: see testdata/typed. The cluster is then upgraded for good.
 func TestSystemUpgradeTyped(t *testing.T) {
 	from, to := startParallel(t)
 	t.Run("embedded", func(t *testing.T) {
 		t.Parallel()
-		dirs := []string{t.TempDir(), newBoltDir(t, from), newBoltDir(t, from)}
-		c := newTyped(t, func(node int) string { return "-dir=" + dirs[node] })
-		c.onBolt = true
-		c.roll(from, to)
+		dirs := []string{t.TempDir(), t.TempDir(), t.TempDir()}
+		newTyped(t, func(node int) string { return "-dir=" + dirs[node] }).roll(from, to)
 	})
 	t.Run("postgres", func(t *testing.T) {
 		t.Parallel()
@@ -30,24 +28,9 @@ func TestSystemUpgradeTyped(t *testing.T) {
 	})
 }
 
-// newBoltDir returns an empty store of bbolt, which only the release can create.
-func newBoltDir(t *testing.T, released build) string {
-	dir := t.TempDir()
-	s, err := datadir.Open(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Close(); err != nil {
-		t.Fatal(err)
-	}
-	runPandoctl(t, released, "migrate", "-engine", "bolt", dir)
-	return dir
-}
-
 // typedCluster runs the program in testdata/typed.
 type typedCluster struct {
 	*cluster
-	onBolt    bool   // whether the last node begins on bbolt
 	lackTypes bool   // the flag -lack-types of the node that starts next
 	greetAs   string // and its flag -greet-as
 }
@@ -62,7 +45,6 @@ func newTyped(t *testing.T, backendFlag func(node int) string) *typedCluster {
 
 func (c *typedCluster) roll(from, to build) {
 	c.form(from)
-	c.awaitProtocol(protocol) // a new cluster with typed entities finalizes itself
 	checkReleased, checkPresent := c.startTypedClient("released", from), c.startTypedClient("present", to)
 	checkReleased()
 	checkPresent()
@@ -72,9 +54,6 @@ func (c *typedCluster) roll(from, to build) {
 	c.lackTypes = true
 	c.start(2, to)
 	c.process[2].Says(settleTime, "stored entity types are missing from this program")
-	if c.onBolt {
-		c.process[2].Says(settleTime, "converted store from bbolt to Pebble")
-	}
 	checkReleased()
 	checkPresent()
 	c.lackTypes = false
@@ -93,7 +72,34 @@ func (c *typedCluster) roll(from, to build) {
 	if upgraded := c.listCounters(2); mixed != upgraded || !strings.Contains(mixed, `"released0"`) {
 		c.t.Errorf("got the IDs %s during the upgrade, and %s afterwards", mixed, upgraded)
 	}
+	c.awaitProtocol(protocol)
 	roll(from, 2, 0, 1)
+	for _, client := range c.clients { // plain entities do not survive what follows
+		client.Kill()
+	}
+	c.finalizeAfterRestart(from, to)
+}
+
+// finalizeAfterRestart checks that a full restart neither finalizes an upgrade nor undoes a finalization.
+func (c *typedCluster) finalizeAfterRestart(from, to build) {
+	restartAll := func() {
+		c.command(1, "/shutdown")
+		for _, p := range c.process {
+			p.Ends(stopTime)
+		}
+		c.form(to)
+	}
+	restartAll()
+	c.awaitProtocol(protocol)
+	c.command(1, "/finalize")
+	c.awaitProtocol(member.Protocol)
+	restartAll()
+	c.awaitProtocol(member.Protocol)
+	if member.Protocol > protocol {
+		c.process[2].Kill()
+		c.start(2, from)
+		c.process[2].Says(settleTime, "use a newer release")
+	}
 }
 
 // addKindWithoutVersion checks that a client retries the calls of a new kind, although the released nodes
@@ -123,7 +129,7 @@ func (c *cluster) startCheckingClient(name string, cmd *exec.Cmd) (check func())
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	proctest.StartCommand(c.t, cmd)
+	c.clients = append(c.clients, proctest.StartCommand(c.t, cmd))
 	return func() {
 		c.t.Helper()
 		fmt.Fprintln(requests) // if the client has exited, reading fails too

@@ -1,4 +1,4 @@
-// Typed keeps typed entities busy. The tests build it against the release and against the present version.
+// Typed keeps plain, saved and typed entities busy. The tests build it against the release and against the present version.
 //
 //	typed node FLAGS              runs a node
 //	typed client NAME ADDRESS...  calls entities until its input ends
@@ -33,6 +33,7 @@ import (
 	"github.com/pando-go/pando/clusterd/entity"
 	"github.com/pando-go/pando/clusterd/entity/embedded"
 	"github.com/pando-go/pando/clusterd/entity/postgres"
+	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/clusterd/sharding/durable"
 	"github.com/pando-go/pando/clusterd/store/datadir"
 	"github.com/pando-go/pando/examples/internal/version"
@@ -144,11 +145,13 @@ func runNode(args []string) {
 	lackTypes := flag.Bool("lack-types", false, "host only one of the stored kinds")
 	greetAs := flag.String("greet-as", "", "also host the kind greeter, and report this version")
 	must(flag.CommandLine.Parse(args))
-	handlers = append(handlers, journalHandlers...)
+	handlers = slices.Concat(handlers, journalHandlers, scoreHandlers)
+	services := scoreServices()
 	if *greetAs != "" {
 		handlers = append(handlers, greet.Handle(func(*follower, entity.None) (follower, error) { return follower{}, nil }))
 	}
 	if *lackTypes {
+		services = []clusterd.Service{sharding.Proxy()}
 		handlers = []entity.Handler{entity.NewCommand[int](entity.Define[follower]("follower"), "ignore").Handle(func(*entity.Context[follower], int) error { return nil })}
 	}
 	if *untilEOF {
@@ -161,7 +164,7 @@ func runNode(args []string) {
 	defer stop()
 	node, err := clusterd.Start(ctx, clusterd.Config{
 		Name: "typed", Version: cmp.Or(*greetAs, version.String()), Listen: *listen, Seeds: strings.Split(*seeds, ","),
-		Services: []clusterd.Service{entity.Host(openBackend(*dir, *url), handlers...), client.Gateway()},
+		Services: append([]clusterd.Service{entity.Host(openBackend(*dir, *url), handlers...), client.Gateway()}, services...),
 	})
 	must(err)
 	_, err = admin.Serve(node, *adminAddress, admin.Config{Token: *token})
@@ -207,7 +210,11 @@ func runClient(name string, addresses []string) {
 	c := connect(addresses)
 	var all []*worker
 	for i := range workers {
-		all = append(all, &worker{via: c, id: fmt.Sprint(name, i)})
+		id := fmt.Sprint(name, i)
+		all = append(all, &worker{
+			via: c, id: id, busy: []*player{{via: c, kind: "plain", id: id}, {via: c, kind: "saved", id: id}},
+			resting: &player{via: c, kind: "saved", id: "resting-" + id},
+		})
 	}
 	all[0].afterCall = keepJournal(c, name)
 	for input := bufio.NewScanner(os.Stdin); ; {
@@ -232,20 +239,27 @@ func runClient(name string, addresses []string) {
 	}
 }
 
-// worker is the only caller of one counter. The library ends each of its calls within a minute.
+// worker is the only caller of one counter and three scores. The library ends each of its calls within a minute.
 type worker struct {
 	via   entity.Caller
 	id    string
 	calls int
 	keys  []int // a call with an idempotency key from before each check
 
+	busy    []*player // get an ask with each call
+	resting *player   // gets one ask between two checks, so it is loaded and woken from its copy
+
 	afterCall func() // may be nil
 }
 
 func (w *worker) callUntil(stop <-chan struct{}) {
+	w.resting.raise(restingDelay)
 	for {
 		w.calls++
 		w.call(w.calls)
+		for _, p := range w.busy {
+			p.raise(workDelay)
+		}
 		if w.afterCall != nil {
 			w.afterCall()
 		}
@@ -275,6 +289,9 @@ func (w *worker) check() {
 	w.keys = append(w.keys, (w.calls-1)|1)
 	for _, n := range w.keys {
 		w.call(n)
+	}
+	for _, p := range append(w.busy, w.resting) {
+		p.check()
 	}
 	sum := w.calls * (w.calls + 1) / 2
 	await(w.via, getCounter, w.id, counter{Calls: w.calls, TimerSum: sum, TaskSum: sum})
