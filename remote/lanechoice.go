@@ -36,7 +36,7 @@ func dedicatedLaneOf(id string) (index uint32, ok bool) {
 	case "$ask":
 		_, toActor := actor.OrderKey(id)
 		return callLane, !toActor
-	case "$flushed", "$durable.list", "$entity.process":
+	case "$durable.list", "$entity.process":
 		return callLane, true
 	case "$durable.groups", "$durable.routes", "$spread", "$ring", "$routes", "$gateway-leaves", "$subscribers", "$subscribers-leave":
 		return serviceLane, true

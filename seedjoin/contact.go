@@ -50,7 +50,6 @@ type contact struct {
 	failures  int             // failed attempts to join through it
 
 	finalized uint32 // the finalized protocol version that node announced; 0 = none
-	check     finalizationCheck
 
 	invitedAt   time.Time
 	foreign     member.Identity // the cluster with other data that it belonged to

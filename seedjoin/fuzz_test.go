@@ -131,13 +131,13 @@ func (g *feed) body() Body {
 	case 0:
 		return Probe{Asked: g.address(), Name: []string{"test", "other"}[k>>7], Candidate: k&8 != 0, Stamp: stamp}
 	case 1:
-		return Answer{Asked: g.address(), Stamp: stamp, State: State(k >> 5), Identity: g.identity(), Size: uint32(k), Lease: k&8 != 0, Leaving: k&16 != 0, Node: g.node()}
+		return Answer{Asked: g.address(), Stamp: stamp, State: State(k >> 5), Identity: g.identity(), Size: uint32(k), Lease: k&8 != 0, Leaving: k&16 != 0, Node: g.node(), Finalized: uint32(stamp % 7)}
 	case 2:
 		return Join{Name: "test", Versions: Versions{1, 3 + uint32(k>>7)}}
 	case 3:
 		return Refusal{Code: Code(k >> 4)}
 	case 4:
-		return Invite{Asked: g.address(), Name: "test", Stamp: stamp, Identity: g.identity()}
+		return Invite{Asked: g.address(), Name: "test", Stamp: stamp, Identity: g.identity(), Finalized: 4}
 	case 5:
 		return Look{Own: g.identity(), Other: g.identity(), At: g.node()}
 	case 6:

@@ -34,9 +34,8 @@ func (m *Machine) tryJoin() {
 	}
 	m.join.tries++
 	m.join.next = m.now.Add(m.jitter(m.cfg.Retry))
-	if check := m.checkOf(c.node); check != nil && !check.passed {
-		check.queries++
-		m.send(c.node, m.finalizationQuery())
+	if c.finalized == 0 {
+		m.onRefusal(c.node, Refusal{Code: WrongVersion, Text: outdatedText})
 		return
 	}
 	m.emit(JoinSent{To: c.node})
@@ -105,8 +104,7 @@ func (m *Machine) onRefusal(from member.Node, r Refusal) {
 		m.onWrongName(from, r)
 		return
 	}
-	r, ok := m.interpretRefusal(from, r)
-	if !ok || from != m.join.to { // the latter is late: it was given up on
+	if from != m.join.to { // the refusal is late: its sender was given up on
 		return
 	}
 	waited := m.join.waitReason != ""

@@ -34,7 +34,7 @@ func TestMachineToleratesUnknownStatesAndCodes(t *testing.T) {
 	if asked, _ := joins(time.Second); asked {
 		t.Error("joins by a node of which it does not know whether it is a member")
 	}
-	hear(Answer{Asked: b, Stamp: Stamp(time.Second), State: Member, Identity: cluster, View: 7, Lease: true})
+	hear(Answer{Asked: b, Stamp: Stamp(time.Second), State: Member, Identity: cluster, View: 7, Lease: true, Finalized: 4})
 	if asked, _ := joins(time.Second); !asked {
 		t.Fatal("does not join by a member")
 	}

@@ -76,8 +76,8 @@ type Answer struct {
 	// Stores identifies the sender's data or, in state Member, its cluster's data. It is empty if
 	// there is none or it was not reported.
 	Stores Stores
-	// Finalized is the cluster's finalized protocol version, in state Member. Members of release
-	// 510fe830 leave it zero.
+	// Finalized is the cluster's finalized protocol version, in state Member. A process does not
+	// join through a member that leaves it zero.
 	Finalized uint32
 }
 

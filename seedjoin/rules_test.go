@@ -160,7 +160,7 @@ func TestAPromiseIsTakenBack(t *testing.T) {
 		}
 		return to
 	}
-	invite := Invite{Asked: b, Name: "test", Stamp: 1, Identity: id, View: 1, Size: 1}
+	invite := Invite{Asked: b, Name: "test", Stamp: 1, Identity: id, View: 1, Size: 1, Finalized: 4}
 	if got := told(s.from(d, invite)); len(got) != 1 {
 		t.Errorf("got corrections to %v, want one to %s", got, a)
 	}
@@ -260,7 +260,7 @@ func TestFormingNotifiesWaitingNodes(t *testing.T) {
 
 func TestASilentTargetIsGivenUpOn(t *testing.T) {
 	s := newSolo(t, c, a, b)
-	member1 := Answer{Stamp: s.elapsed(), State: Member, Identity: member.Identity{Cluster: member.ClusterID{1}}, Lease: true}
+	member1 := Answer{Stamp: s.elapsed(), State: Member, Identity: member.Identity{Cluster: member.ClusterID{1}}, Lease: true, Finalized: 4}
 	for _, addr := range []string{a, b} {
 		member1.Asked = addr
 		s.from(addr, member1)
@@ -299,7 +299,7 @@ func TestNonAdmittingSeedRedirectsToMonitor(t *testing.T) {
 	s := newSolo(t, c, a)
 	s.from(a, Answer{Asked: a, Stamp: s.elapsed(), State: Member, Identity: id, Node: monitor})
 	s.pass(0)
-	s.from(b, Answer{Asked: b, Stamp: s.elapsed(), State: Member, Identity: id, Lease: true})
+	s.from(b, Answer{Asked: b, Stamp: s.elapsed(), State: Member, Identity: id, Lease: true, Finalized: 4})
 	if s.join.to.Address != b {
 		t.Errorf("got %q asked for admission, want the monitor node %s", s.join.to, b)
 	}

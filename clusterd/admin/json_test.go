@@ -49,7 +49,7 @@ var jsonKeys = map[string]string{
 	"Topics":          "topics subscriptions largest",
 	"Traffic":         "sent received sent_bytes received_bytes queued_bytes ack_latency_seconds",
 	"relayedRequest":  "Method Path Form Token CheckNames MeasureStates",
-	"relayedResponse": "Status Body BytesToMove NamesChecked",
+	"relayedResponse": "Status Body BytesToMove",
 }
 
 func TestJSONKeys(t *testing.T) {

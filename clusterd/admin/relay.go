@@ -46,8 +46,6 @@ type (
 		Body   json.RawMessage
 		// BytesToMove is how much memory the member's in-memory entities need on other nodes.
 		BytesToMove uint64
-		// NamesChecked confirms CheckNames. Only nodes of release 510fe830 read it.
-		NamesChecked bool
 	}
 )
 
@@ -187,7 +185,7 @@ func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([
 	case !json.Valid(w.body.Bytes()): // ServeMux has replied with a plain-text error
 		w = badGateway("that node does not support this request; it may run a different release")
 	}
-	a := relayedResponse{Status: w.status, Body: w.body.Bytes(), NamesChecked: q.CheckNames}
+	a := relayedResponse{Status: w.status, Body: w.body.Bytes()}
 	if q.MeasureStates {
 		a.BytesToMove = h.bytesToMove(ctx, h.node.Self().Address)
 	}

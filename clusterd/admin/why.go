@@ -51,7 +51,6 @@ const yieldRemedy = "to merge them, run pandoctl yield on the cluster that shoul
 func remedies(reason string) (all []string) {
 	for _, c := range []struct{ sign, remedy string }{
 		{"external lease", "check that the members can reach the store of the external lease, and may read and update the lease; they then resume automatically, unless other members removed them and have all stopped since; in that case, run pandoctl recover"},
-		{"upgrade is not finalized", "run pandoctl finalize with a member's admin address; this node then joins automatically"},
 		{"settings differ", "make the settings equal and restart this node"},
 		{"only the first seed forms one", "start the first seed in the list; if it is permanently lost, start all nodes with a list that begins with another seed"},
 		{"is still a member at this address", "wait until the previous process at this address has been removed"},

@@ -30,8 +30,6 @@ import (
 // [Gateway], or use a different cluster name, secret or CA. Refused connections are logged.
 var ErrNoGateway = errors.New("client: no node answers")
 
-var errOutdatedGateway = errors.New("its release is too old for this client; upgrade the cluster to release 510fe830 or later first")
-
 var errClosed = fmt.Errorf("client: closed: %w", actor.ErrStopped)
 
 // Config describes a [Client].
@@ -144,8 +142,6 @@ func (c *Client) findGateway(ctx context.Context, failFast bool) error {
 		}
 		if refused := c.refused.Load(); failFast && refused != nil && slices.Contains(wrongSettings, refused.Code) {
 			refusal = refused
-		} else if errors.Is(err, errOutdatedGateway) {
-			refusal = err
 		}
 		if refusal != nil {
 			sinceRefusal++

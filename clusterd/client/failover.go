@@ -211,9 +211,6 @@ func (c *Client) roundTrip(ctx context.Context, at string, hello ping) (answer p
 	if answer.Error != "" {
 		return answer, errors.New("client: " + at + ": " + answer.Error)
 	}
-	if !answer.CanFlush {
-		return answer, fmt.Errorf("gateway %s: %w", at, errOutdatedGateway)
-	}
 	return answer, nil
 }
 

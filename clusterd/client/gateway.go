@@ -64,14 +64,12 @@ type (
 		Apart   bool           `json:"apart,omitempty"`   // this node is in touch with no quorum
 		Beyond  []string       `json:"beyond,omitempty"`  // then: the gateways that it does not reach
 
-		CanTakeOver bool `json:"canTakeOver,omitempty"` // this gateway understands ping.Moved
-		TakingOver  bool `json:"takingOver,omitempty"`  // some moved subscriptions still depend on the former gateway
-		Missed      bool `json:"missed,omitempty"`      // one of them has ended instead
+		TakingOver bool `json:"takingOver,omitempty"` // some moved subscriptions still depend on the former gateway
+		Missed     bool `json:"missed,omitempty"`     // one of them has ended instead
 
-		// Both are always true. A client of release 510fe830 sends "confirm" and "flush" only if they are,
-		// and this one refuses a gateway without CanFlush as too old.
-		CanConfirm bool `json:"canConfirm,omitempty"`
-		CanFlush   bool `json:"canFlush,omitempty"`
+		// Both are always true, because clients of release 0.8.0 read them.
+		CanTakeOver bool `json:"canTakeOver,omitempty"`
+		CanFlush    bool `json:"canFlush,omitempty"`
 	}
 )
 
@@ -160,7 +158,7 @@ func (g *gateway) publish(topic string, msg any) error {
 // handlePing applies a client's ping and returns the encoded reply.
 func (g *gateway) handlePing(client string, text []byte) []byte {
 	var hello ping
-	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanConfirm: true, CanFlush: true, CanTakeOver: true}
+	answer := pingReply{Self: g.node.System().Address(), Nodes: g.gateways(true), Apart: !g.node.MayAct(), CanFlush: true, CanTakeOver: true}
 	if answer.Apart {
 		answer.Beyond = g.gateways(false)
 	}

@@ -51,7 +51,7 @@ func (c *Client) avoidLeavingGateway(ctx context.Context, answer pingReply) {
 		c.stamp.Failovers++
 	}
 	subscriptions, release := context.WithCancel(keep)
-	if c.reroute(ctx, others) && answer.CanTakeOver && !answer.Apart && c.subs.maybeRegistered() {
+	if c.reroute(ctx, others) && !answer.Apart && c.subs.maybeRegistered() {
 		c.former.Store(&formerGateway{answer.Self, strconv.FormatUint(c.gatewayEpoch.Load(), 36), before, release})
 		c.gatewayEpoch.Store(rand.Uint64())
 		c.subs.reset(true)
@@ -112,7 +112,7 @@ func (c *Client) chooseGateway(ctx context.Context, others []string) (address st
 	for _, i := range rand.Perm(len(others)) {
 		answer, err := c.roundTrip(ctx, others[i], ping{})
 		if err == nil && answer.stays() {
-			return others[i], answer.CanTakeOver
+			return others[i], true
 		}
 	}
 	return others[rand.IntN(len(others))], false

@@ -295,15 +295,23 @@ func ringFaults() []fault {
 	}}
 }
 
-// nextProtocol is the protocol version of a future release.
-const nextProtocol = member.Protocol + 1
-
-// nextFeature is a service of that release, which has refused a call that needs nextProtocol.
-type nextFeature struct{}
-
-func (nextFeature) Install(n *clusterd.Node) error {
-	health.Register(n.System(), func() []health.Finding { return health.Unfinalized("a new feature", nextProtocol, n.Finalized()) })
-	return nil
+// TestFinalizeEndsRollingUpgrade rolls a cluster to a future release.
+func TestFinalizeEndsRollingUpgrade(t *testing.T) {
+	longtest.OrRace(t)
+	runDrill(t, drillSetup{}, func(d *drill) {
+		d.configure = func(_ *drill, _ int, cfg *clusterd.Config) { cfg.Harness.Protocol = member.Protocol + 1 }
+		for node := 1; node <= 3; node++ {
+			if node > 1 {
+				d.expect("finalize", 1, "these members run the previous release: .*n3:1")
+			}
+			d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
+			d.stop(node)
+			d.restart(node)
+			d.Settle()
+		}
+		d.expect("finalize", 0, "can no longer roll back")
+		d.expect("finalize", 0, "already finalized")
+	})
 }
 
 func configurationFaults() []fault {
@@ -317,28 +325,6 @@ func configurationFaults() []fault {
 		return func(d *drill) { d.memoryLimit = bytes; d.restart(3) }
 	}
 	return []fault{{
-		name: "a call needs finalization",
-		inject: func(d *drill) {
-			d.configure = func(_ *drill, _ int, cfg *clusterd.Config) {
-				cfg.Harness.Protocol = nextProtocol
-				cfg.Services = append(cfg.Services, nextFeature{})
-			}
-			for node := 1; node <= 3; node++ {
-				if node > 1 {
-					d.expect("finalize", 1, "these members run the previous release: .*n3:1")
-				}
-				d.expect("safe-to-stop -wait 1m "+d.Address(node), 0, "it is safe")
-				d.stop(node)
-				d.restart(node)
-				d.Settle()
-			}
-		},
-		condition: health.NotFinalized, exit: 1, text: fmt.Sprintf("protocol version %d is not finalized", nextProtocol), remedy: "run pandoctl finalize",
-		follow: func(d *drill) {
-			d.expect("finalize", 0, "can no longer roll back")
-			d.expect("finalize", 0, "already finalized")
-		},
-	}, {
 		name: "the memory limit is reached", inject: limitMemory(1),
 		condition: health.StoreMemoryFull, exit: 1, text: "n3:1: it has reached its memory limit", remedy: "raise durable.Config.MemoryLimit",
 		follow: limitMemory(1 << 30),

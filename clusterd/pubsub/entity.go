@@ -295,11 +295,7 @@ func (es *entities) adopt(e *entitySubscriber, i inherited, message reflect.Type
 }
 
 // Suspend implements router.Subscriptions.
-func (es *entities) Suspend(owner router.Subscriber, moves bool) []byte {
-	if moves && !es.canHandOver() { // the new home might subscribe again, and leave these outlets open
-		es.End(owner)
-		return nil
-	}
+func (es *entities) Suspend(owner router.Subscriber) []byte {
 	es.subscribeMu.Lock()
 	defer es.subscribeMu.Unlock()
 	e := es.of(owner)

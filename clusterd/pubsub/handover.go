@@ -2,8 +2,6 @@ package pubsub
 
 import (
 	"context"
-	"errors"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -28,10 +26,9 @@ import (
 //     It closes, and replies with the mark.
 //  4. The new outlet passes on the broadcasts from that mark on, beginning with those that it holds.
 
-// The ids at which a node takes requests. A node of release 510fe830 refuses them.
+// The ids at which a node takes requests. It confirms any other with the prefix, such as the probe of release 0.8.0.
 const (
 	handOverPrefix = "$subscribers/"
-	probeID        = handOverPrefix + "probe"
 	flushID        = handOverPrefix + "flush"
 	releaseID      = handOverPrefix + "release" // the request is the id of an outlet
 	endID          = handOverPrefix + "end"     // likewise
@@ -46,16 +43,11 @@ type handOvers struct {
 	releases   atomic.Int64                 // those in progress
 
 	publishers, members, delivery rounds
-
-	probes  rounds
-	capable map[member.Node]bool // owned by probes
-	mixed   atomic.Bool          // a member has refused the probe
 }
 
 func (h *mediator) initHandOvers() {
 	h.handOvers.publishing.Store(new(atomic.Int64))
 	h.handOvers.publishers.run = h.awaitPublishers
-	h.handOvers.probes.run = h.probeMembers
 	h.handOvers.members.run = h.flushMembers
 	h.handOvers.delivery.run = func() { _ = barrier.Wait(h.ctx, h.sys) } // the hand-over continues anyway
 	h.sys.ServiceHandle().HandlePrefix(handOverPrefix, inbox.Func(h.receiveHandOver))
@@ -73,44 +65,14 @@ func (h *mediator) peers() (list []member.Node) {
 	return list
 }
 
-// canHandOver reports whether all members take part in hand-overs.
-func (h *mediator) canHandOver() bool {
-	h.handOvers.probes.await()
-	return !h.handOvers.mixed.Load()
-}
-
-// probeMembers asks each member once.
-func (h *mediator) probeMembers() {
-	peers := h.peers()
-	refused := make([]bool, len(peers))
-	var asks sync.WaitGroup
-	for i, peer := range peers {
-		capable, known := h.handOvers.capable[peer]
-		if refused[i] = known && !capable; !known {
-			asks.Go(func() {
-				err := barrier.Ask(h.ctx, h.sys, pa.NewPID(peer.Address, probeID), nil)
-				refused[i] = errors.Is(err, actor.ErrNoActor)
-			})
-		}
-	}
-	asks.Wait()
-	h.handOvers.capable = make(map[member.Node]bool, len(peers))
-	for i, peer := range peers {
-		h.handOvers.capable[peer] = !refused[i]
-	}
-	h.handOvers.mixed.Store(slices.Contains(refused, true))
-}
-
 // takeOver runs steps 1 and 4. If the former outlet is gone, the held broadcasts may have passed through it.
 func (h *mediator) takeOver(o *outlet, former *pa.PID) {
 	defer close(o.ready)
 	from := mark(o.from.Load()) // zero unless the former outlet is an orphan
-	if h.canHandOver() {
-		h.confirm(o.key(), degradedWait)
-		request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(former.Address, releaseID)).With([]byte(former.Id))
-		reply, _ := actor.Ask[[]byte](h.ctx, request.Within(releaseTimeout)) // an error leaves no mark
-		from = max(from, parseMark(string(reply)))
-	}
+	h.confirm(o.key(), degradedWait)
+	request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(former.Address, releaseID)).With([]byte(former.Id))
+	reply, _ := actor.Ask[[]byte](h.ctx, request.Within(releaseTimeout)) // an error leaves no mark
+	from = max(from, parseMark(string(reply)))
 	if from == 0 {
 		o.missed.Store(true)
 		if o.endsIfMissed {

@@ -22,7 +22,6 @@ var (
 	ErrStopped        = router.WithReason(router.ErrStopped, fmt.Errorf("%w: the node has stopped", ErrNotDone))
 	ErrTooLarge       = fmt.Errorf("%w: its change is too large", ErrNotDone)
 	ErrBadID          = router.WithReason(router.ErrBadID, fmt.Errorf("%w: the id is not 1 to 512 bytes of UTF-8, or the node of its shard does not host the kind", ErrNotDone))
-	ErrNotFinalized   = fmt.Errorf("%w: the upgrade of the cluster is not finalized: run pandoctl finalize", ErrNotDone)
 )
 
 // codes are how an error travels to a caller on another node.
@@ -36,7 +35,6 @@ var codes = []struct {
 	{"durable.stopped", ErrStopped},
 	{"durable.bad-id", ErrBadID},
 	{"durable.too-large", ErrTooLarge},
-	{"durable.not-finalized", ErrNotFinalized},
 	{"durable.not-done", ErrNotDone},
 	{"durable.unknown-outcome", ErrUnknownOutcome},
 }
@@ -70,7 +68,7 @@ func Outcome(err error) error {
 	case errors.As(err, &f):
 		for _, c := range codes {
 			if f.Code == c.code {
-				// ErrMemoryFull travels as ErrNotDone, because release 510fe830 has no code for it.
+				// ErrMemoryFull travels as ErrNotDone, because release 0.8.0 has no code for it.
 				if c.err == ErrNotDone && strings.Contains(f.Text, ErrMemoryFull.Error()) {
 					c.err = ErrMemoryFull
 				}

@@ -42,10 +42,6 @@ var (
 	// ErrBadID means that the id is not 1 to 512 bytes of UTF-8, or that the shard's primary does not
 	// host the kind; all hosts need the same kinds. It matches ErrNotDone.
 	ErrBadID = entities.ErrBadID
-	// ErrNotFinalized means that the cluster can still be rolled back to a release that could not read
-	// what the call would store. See clusterd.Node.FinalizeUpgrade. Only the features of a new protocol
-	// version cause it, and this release has none. It matches ErrNotDone.
-	ErrNotFinalized = entities.ErrNotFinalized
 )
 
 // Errors that concern a node or its store.

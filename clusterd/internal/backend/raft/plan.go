@@ -52,7 +52,7 @@ func (dr *Driver) broadcastPlan(now time.Time, plan multiraft.Plan) {
 		chunks = append(chunks, nil)
 	}
 	for _, chunk := range chunks {
-		out := &durablepb.Plan{Number: plan.Number, Order: plan.View, KnowsDrains: true} // nodes of 510fe830 require the flag
+		out := &durablepb.Plan{Number: plan.Number, Order: plan.View}
 		for _, r := range chunk {
 			out.Rows = append(out.Rows, &durablepb.PlanRow{Shard: r.Shard, Members: r.Members, Primary: r.Primary})
 		}

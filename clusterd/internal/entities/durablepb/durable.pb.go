@@ -1995,8 +1995,7 @@ type Plan struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Number        uint64                 `protobuf:"varint,1,opt,name=number,proto3" json:"number,omitempty"`
 	Rows          []*PlanRow             `protobuf:"bytes,2,rep,name=rows,proto3" json:"rows,omitempty"`
-	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"`                                // takes the place of the packet's view where plans are compared, if it is higher
-	KnowsDrains   bool                   `protobuf:"varint,4,opt,name=knows_drains,json=knowsDrains,proto3" json:"knows_drains,omitempty"` // always set, because release 510fe830 reads it
+	Order         uint64                 `protobuf:"varint,3,opt,name=order,proto3" json:"order,omitempty"` // takes the place of the packet's view where plans are compared, if it is higher
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2050,13 +2049,6 @@ func (x *Plan) GetOrder() uint64 {
 		return x.Order
 	}
 	return 0
-}
-
-func (x *Plan) GetKnowsDrains() bool {
-	if x != nil {
-		return x.KnowsDrains
-	}
-	return false
 }
 
 // PlanRow is the planned placement of a shard.
@@ -2475,12 +2467,11 @@ const file_pando_durable_durable_proto_rawDesc = "" +
 	"\blearners\x18\x06 \x03(\x06R\blearners\x12\x16\n" +
 	"\x06vacant\x18\a \x01(\bR\x06vacant\x12\x1f\n" +
 	"\vhanded_over\x18\b \x01(\bR\n" +
-	"handedOver\"\x86\x01\n" +
+	"handedOver\"i\n" +
 	"\x04Plan\x12\x16\n" +
 	"\x06number\x18\x01 \x01(\x04R\x06number\x12-\n" +
 	"\x04rows\x18\x02 \x03(\v2\x19.pando.durable.v1.PlanRowR\x04rows\x12\x14\n" +
-	"\x05order\x18\x03 \x01(\x04R\x05order\x12!\n" +
-	"\fknows_drains\x18\x04 \x01(\bR\vknowsDrains\"S\n" +
+	"\x05order\x18\x03 \x01(\x04R\x05orderJ\x04\b\x04\x10\x05\"S\n" +
 	"\aPlanRow\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x18\n" +
 	"\amembers\x18\x02 \x03(\x06R\amembers\x12\x18\n" +

@@ -422,11 +422,6 @@ func (m *Machine) receive(now time.Time, p Packet) error {
 	case Leave:
 		m.handleLeave(p.Peer, b)
 		return nil
-	case DetachProbe:
-		m.send(p.Peer, DetachProbeAck{})
-		return nil
-	case DetachProbeAck: // this node sends no probes
-		return nil
 	case LeaveAck:
 		return m.handleLeaveAck(p.Peer)
 	}

@@ -39,8 +39,7 @@ type Message struct {
 }
 
 // Body is one of [Inventory], [Claims], [Issue], [IssueAck], [Plan], [PlanAck], [FetchPlans],
-// [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck], [DetachProbe],
-// [DetachProbeAck], [Pins].
+// [LoadReport], [Part], [PartAck], [HandOffDone], [Correction], [Leave], [LeaveAck], [Pins].
 type Body interface{ body() }
 
 // These are the message bodies.
@@ -127,13 +126,6 @@ type (
 
 	// LeaveAck acknowledges [Leave].
 	LeaveAck struct{}
-
-	// DetachProbe asks whether the receiver can take slots after a [Detach]. Every node can, but
-	// a leaving node of release 510fe830 detaches nothing until all hosts have answered.
-	DetachProbe struct{}
-
-	// DetachProbeAck confirms [DetachProbe].
-	DetachProbeAck struct{}
 )
 
 // Claim lists a member's tokens of one kind: those that it holds, stops or has in transit, or has
@@ -164,9 +156,6 @@ func (HandOffDone) body() {}
 func (Correction) body()  {}
 func (Leave) body()       {}
 func (LeaveAck) body()    {}
-
-func (DetachProbe) body()    {}
-func (DetachProbeAck) body() {}
 
 // size is about how many bytes of memory a message takes.
 func (m Message) size() int {

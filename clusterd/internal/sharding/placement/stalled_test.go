@@ -86,14 +86,3 @@ func TestOnlyALeaveDetaches(t *testing.T) {
 		}
 	}
 }
-
-func TestDetachProbeIsAnswered(t *testing.T) {
-	l, a := stalledLab(t, member.Up, 0)
-	if err := a.Step(l.now, Packet{labNode("b"), Message{2, DetachProbe{}}}); err != nil {
-		t.Fatal(err)
-	}
-	want := Packet{labNode("b"), Message{2, DetachProbeAck{}}}
-	if got := a.Ready().Packets; len(got) != 1 || got[0] != want {
-		t.Errorf("got %+v, want %+v", got, want)
-	}
-}

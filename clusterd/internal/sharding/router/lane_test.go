@@ -12,7 +12,6 @@ import (
 )
 
 func TestTransportKnowsIDs(t *testing.T) {
-	lanetest.Check(t, flushedID, lanetest.Calls)
 	lanetest.Check(t, openID, lanetest.Services)
 	lanetest.Check(t, shardOpenID, lanetest.Services)
 }

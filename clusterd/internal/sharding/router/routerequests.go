@@ -6,6 +6,7 @@ import (
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/node/barrier"
 	"github.com/pando-go/pando/clusterd/internal/sharding/placement"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
@@ -132,3 +133,9 @@ func slotsOf(routes placement.Correction) *slotset.Set {
 	}
 	return set
 }
+
+// Package shardpb cannot import package actor, so its messages are checked here.
+var (
+	_ actor.DeadLetterSuppression = (*shardpb.Flushed)(nil)
+	_ actor.DeadLetterSuppression = (*shardpb.LateState)(nil)
+)

@@ -18,7 +18,7 @@ type Subscriptions interface {
 	// the state. message is the entity's message type.
 	Started(s Subscriber, keptState bool, message reflect.Type)
 	// Suspend precedes the behavior's Stopped. It returns the subscriptions for the next behavior, or nil.
-	Suspend(s Subscriber, moves bool) []byte
+	Suspend(s Subscriber) []byte
 	// End ends the subscriptions.
 	End(s Subscriber)
 	// Has reports whether an entity has subscriptions. It does not block.
@@ -136,7 +136,7 @@ func (e *entity) suspendSubscriptions() {
 		e.subscriptions().End(Subscriber{e})
 		return
 	}
-	list := e.subscriptions().Suspend(Subscriber{e}, moves)
+	list := e.subscriptions().Suspend(Subscriber{e})
 	if e.state == nil && moves && list != nil {
 		e.state = &shardpb.Entity{Id: e.queue.id}
 	}

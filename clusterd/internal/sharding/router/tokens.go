@@ -107,9 +107,7 @@ func (t *Tokens) receive(id string, msg any) {
 		t.refuse(to, msg, ErrBadID)
 		return
 	}
-	if !t.answerFlush(msg) {
-		t.route(to, msg)
-	}
+	t.route(to, msg)
 }
 
 // isRemoved reports whether this node was removed and has no new incarnation yet.

@@ -1,9 +1,6 @@
 package shardpb
 
-// SuppressDeadLetter implements actor.DeadLetterSuppression: who sent a marker goes on without an answer.
-func (*Flush) SuppressDeadLetter() {}
-
-// SuppressDeadLetter implements actor.DeadLetterSuppression, as that of [Flush] does.
+// SuppressDeadLetter implements actor.DeadLetterSuppression: the caller may have stopped waiting.
 func (*Flushed) SuppressDeadLetter() {}
 
 // SuppressDeadLetter implements actor.DeadLetterSuppression: the receiver logs a state that is missing.

@@ -41,8 +41,6 @@ type Packet struct {
 	//	*Packet_Fetch
 	//	*Packet_Report
 	//	*Packet_Learn
-	//	*Packet_DetachProbe
-	//	*Packet_DetachProbeAck
 	//	*Packet_Pins
 	Body          isPacket_Body `protobuf_oneof:"body"`
 	unknownFields protoimpl.UnknownFields
@@ -219,24 +217,6 @@ func (x *Packet) GetLearn() *Learn {
 	return nil
 }
 
-func (x *Packet) GetDetachProbe() *DetachProbe {
-	if x != nil {
-		if x, ok := x.Body.(*Packet_DetachProbe); ok {
-			return x.DetachProbe
-		}
-	}
-	return nil
-}
-
-func (x *Packet) GetDetachProbeAck() *DetachProbeAck {
-	if x != nil {
-		if x, ok := x.Body.(*Packet_DetachProbeAck); ok {
-			return x.DetachProbeAck
-		}
-	}
-	return nil
-}
-
 func (x *Packet) GetPins() *Pins {
 	if x != nil {
 		if x, ok := x.Body.(*Packet_Pins); ok {
@@ -306,14 +286,6 @@ type Packet_Learn struct {
 	Learn *Learn `protobuf:"bytes,15,opt,name=learn,proto3,oneof"`
 }
 
-type Packet_DetachProbe struct {
-	DetachProbe *DetachProbe `protobuf:"bytes,16,opt,name=detach_probe,json=detachProbe,proto3,oneof"`
-}
-
-type Packet_DetachProbeAck struct {
-	DetachProbeAck *DetachProbeAck `protobuf:"bytes,17,opt,name=detach_probe_ack,json=detachProbeAck,proto3,oneof"`
-}
-
 type Packet_Pins struct {
 	Pins *Pins `protobuf:"bytes,18,opt,name=pins,proto3,oneof"`
 }
@@ -345,10 +317,6 @@ func (*Packet_Fetch) isPacket_Body() {}
 func (*Packet_Report) isPacket_Body() {}
 
 func (*Packet_Learn) isPacket_Body() {}
-
-func (*Packet_DetachProbe) isPacket_Body() {}
-
-func (*Packet_DetachProbeAck) isPacket_Body() {}
 
 func (*Packet_Pins) isPacket_Body() {}
 
@@ -1351,79 +1319,6 @@ func (*Left) Descriptor() ([]byte, []int) {
 	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{18}
 }
 
-// DetachProbe asks whether the receiver understands Entity.detached_on and LateState.
-type DetachProbe struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *DetachProbe) Reset() {
-	*x = DetachProbe{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DetachProbe) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DetachProbe) ProtoMessage() {}
-
-func (x *DetachProbe) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[19]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use DetachProbe.ProtoReflect.Descriptor instead.
-func (*DetachProbe) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
-}
-
-type DetachProbeAck struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *DetachProbeAck) Reset() {
-	*x = DetachProbeAck{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *DetachProbeAck) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*DetachProbeAck) ProtoMessage() {}
-
-func (x *DetachProbeAck) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[20]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use DetachProbeAck.ProtoReflect.Descriptor instead.
-func (*DetachProbeAck) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
-}
-
 // Cargo is the entity state that moves with one slot.
 type Cargo struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1434,7 +1329,7 @@ type Cargo struct {
 
 func (x *Cargo) Reset() {
 	*x = Cargo{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1446,7 +1341,7 @@ func (x *Cargo) String() string {
 func (*Cargo) ProtoMessage() {}
 
 func (x *Cargo) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[21]
+	mi := &file_pando_sharding_shard_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1459,7 +1354,7 @@ func (x *Cargo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Cargo.ProtoReflect.Descriptor instead.
 func (*Cargo) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Cargo) GetEntities() []*Entity {
@@ -1488,7 +1383,7 @@ type Entity struct {
 
 func (x *Entity) Reset() {
 	*x = Entity{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1500,7 +1395,7 @@ func (x *Entity) String() string {
 func (*Entity) ProtoMessage() {}
 
 func (x *Entity) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[22]
+	mi := &file_pando_sharding_shard_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1513,7 +1408,7 @@ func (x *Entity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Entity.ProtoReflect.Descriptor instead.
 func (*Entity) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{22}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Entity) GetId() string {
@@ -1587,7 +1482,7 @@ type Saved struct {
 
 func (x *Saved) Reset() {
 	*x = Saved{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1599,7 +1494,7 @@ func (x *Saved) String() string {
 func (*Saved) ProtoMessage() {}
 
 func (x *Saved) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[23]
+	mi := &file_pando_sharding_shard_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1612,7 +1507,7 @@ func (x *Saved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Saved.ProtoReflect.Descriptor instead.
 func (*Saved) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Saved) GetTokens() []uint64 {
@@ -1660,7 +1555,7 @@ type Arrived struct {
 
 func (x *Arrived) Reset() {
 	*x = Arrived{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1672,7 +1567,7 @@ func (x *Arrived) String() string {
 func (*Arrived) ProtoMessage() {}
 
 func (x *Arrived) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[24]
+	mi := &file_pando_sharding_shard_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1685,7 +1580,7 @@ func (x *Arrived) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Arrived.ProtoReflect.Descriptor instead.
 func (*Arrived) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Arrived) GetWake() bool {
@@ -1711,7 +1606,7 @@ type LateState struct {
 
 func (x *LateState) Reset() {
 	*x = LateState{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1723,7 +1618,7 @@ func (x *LateState) String() string {
 func (*LateState) ProtoMessage() {}
 
 func (x *LateState) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[25]
+	mi := &file_pando_sharding_shard_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1736,7 +1631,7 @@ func (x *LateState) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LateState.ProtoReflect.Descriptor instead.
 func (*LateState) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{25}
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *LateState) GetFrom() *Node {
@@ -1781,70 +1676,16 @@ func (x *LateState) GetRest() *Entity {
 	return nil
 }
 
-// Flush is a marker that follows earlier messages along their route. The home that receives it
-// sends Flushed to the address.
-type Flush struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Address       string                 `protobuf:"bytes,1,opt,name=address,proto3" json:"address,omitempty"`
-	Ticket        uint64                 `protobuf:"varint,2,opt,name=ticket,proto3" json:"ticket,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *Flush) Reset() {
-	*x = Flush{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[26]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *Flush) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*Flush) ProtoMessage() {}
-
-func (x *Flush) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[26]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use Flush.ProtoReflect.Descriptor instead.
-func (*Flush) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{26}
-}
-
-func (x *Flush) GetAddress() string {
-	if x != nil {
-		return x.Address
-	}
-	return ""
-}
-
-func (x *Flush) GetTicket() uint64 {
-	if x != nil {
-		return x.Ticket
-	}
-	return 0
-}
-
+// Flushed confirms a request about routes.
 type Flushed struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ticket        uint64                 `protobuf:"varint,1,opt,name=ticket,proto3" json:"ticket,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Flushed) Reset() {
 	*x = Flushed{}
-	mi := &file_pando_sharding_shard_proto_msgTypes[27]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1856,7 +1697,7 @@ func (x *Flushed) String() string {
 func (*Flushed) ProtoMessage() {}
 
 func (x *Flushed) ProtoReflect() protoreflect.Message {
-	mi := &file_pando_sharding_shard_proto_msgTypes[27]
+	mi := &file_pando_sharding_shard_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1869,21 +1710,14 @@ func (x *Flushed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Flushed.ProtoReflect.Descriptor instead.
 func (*Flushed) Descriptor() ([]byte, []int) {
-	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{27}
-}
-
-func (x *Flushed) GetTicket() uint64 {
-	if x != nil {
-		return x.Ticket
-	}
-	return 0
+	return file_pando_sharding_shard_proto_rawDescGZIP(), []int{24}
 }
 
 var File_pando_sharding_shard_proto protoreflect.FileDescriptor
 
 const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\n" +
-	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\xa3\a\n" +
+	"\x1apando/sharding/shard.proto\x12\x11pando.sharding.v1\"\x9b\x06\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04view\x18\x01 \x01(\x04R\x04view\x123\n" +
 	"\x06census\x18\x02 \x01(\v2\x19.pando.sharding.v1.CensusH\x00R\x06census\x123\n" +
@@ -1900,11 +1734,9 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\aplanned\x18\f \x01(\v2\x1a.pando.sharding.v1.PlannedH\x00R\aplanned\x120\n" +
 	"\x05fetch\x18\r \x01(\v2\x18.pando.sharding.v1.FetchH\x00R\x05fetch\x123\n" +
 	"\x06report\x18\x0e \x01(\v2\x19.pando.sharding.v1.ReportH\x00R\x06report\x120\n" +
-	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learn\x12C\n" +
-	"\fdetach_probe\x18\x10 \x01(\v2\x1e.pando.sharding.v1.DetachProbeH\x00R\vdetachProbe\x12M\n" +
-	"\x10detach_probe_ack\x18\x11 \x01(\v2!.pando.sharding.v1.DetachProbeAckH\x00R\x0edetachProbeAck\x12-\n" +
+	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learn\x12-\n" +
 	"\x04pins\x18\x12 \x01(\v2\x17.pando.sharding.v1.PinsH\x00R\x04pinsB\x06\n" +
-	"\x04body\"\b\n" +
+	"\x04bodyJ\x04\b\x10\x10\x11J\x04\b\x11\x10\x12\"\b\n" +
 	"\x06Census\"8\n" +
 	"\x06Claims\x12.\n" +
 	"\x05kinds\x18\x01 \x03(\v2\x18.pando.sharding.v1.ClaimR\x05kinds\"]\n" +
@@ -1966,9 +1798,7 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\"7\n" +
 	"\x05Leave\x12.\n" +
 	"\x05kinds\x18\x01 \x03(\v2\x18.pando.sharding.v1.LearnR\x05kinds\"\x06\n" +
-	"\x04Left\"\r\n" +
-	"\vDetachProbe\"\x10\n" +
-	"\x0eDetachProbeAck\">\n" +
+	"\x04Left\">\n" +
 	"\x05Cargo\x125\n" +
 	"\bentities\x18\x01 \x03(\v2\x19.pando.sharding.v1.EntityR\bentities\"\x84\x02\n" +
 	"\x06Entity\x12\x0e\n" +
@@ -1997,12 +1827,8 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x04data\x18\x03 \x01(\fR\x04data\x12\x12\n" +
 	"\x04type\x18\x04 \x01(\tR\x04type\x12\x18\n" +
 	"\astopped\x18\x05 \x01(\bR\astopped\x12-\n" +
-	"\x04rest\x18\x06 \x01(\v2\x19.pando.sharding.v1.EntityR\x04rest\"9\n" +
-	"\x05Flush\x12\x18\n" +
-	"\aaddress\x18\x01 \x01(\tR\aaddress\x12\x16\n" +
-	"\x06ticket\x18\x02 \x01(\x04R\x06ticket\"!\n" +
-	"\aFlushed\x12\x16\n" +
-	"\x06ticket\x18\x01 \x01(\x04R\x06ticketB>Z<github.com/pando-go/pando/clusterd/internal/sharding/shardpbb\x06proto3"
+	"\x04rest\x18\x06 \x01(\v2\x19.pando.sharding.v1.EntityR\x04rest\"\x0f\n" +
+	"\aFlushedJ\x04\b\x01\x10\x02B>Z<github.com/pando-go/pando/clusterd/internal/sharding/shardpbb\x06proto3"
 
 var (
 	file_pando_sharding_shard_proto_rawDescOnce sync.Once
@@ -2016,36 +1842,33 @@ func file_pando_sharding_shard_proto_rawDescGZIP() []byte {
 	return file_pando_sharding_shard_proto_rawDescData
 }
 
-var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_pando_sharding_shard_proto_msgTypes = make([]protoimpl.MessageInfo, 25)
 var file_pando_sharding_shard_proto_goTypes = []any{
-	(*Packet)(nil),         // 0: pando.sharding.v1.Packet
-	(*Census)(nil),         // 1: pando.sharding.v1.Census
-	(*Claims)(nil),         // 2: pando.sharding.v1.Claims
-	(*Claim)(nil),          // 3: pando.sharding.v1.Claim
-	(*Spans)(nil),          // 4: pando.sharding.v1.Spans
-	(*Node)(nil),           // 5: pando.sharding.v1.Node
-	(*Plan)(nil),           // 6: pando.sharding.v1.Plan
-	(*Planned)(nil),        // 7: pando.sharding.v1.Planned
-	(*Fetch)(nil),          // 8: pando.sharding.v1.Fetch
-	(*Report)(nil),         // 9: pando.sharding.v1.Report
-	(*Pins)(nil),           // 10: pando.sharding.v1.Pins
-	(*Learn)(nil),          // 11: pando.sharding.v1.Learn
-	(*Issue)(nil),          // 12: pando.sharding.v1.Issue
-	(*Issued)(nil),         // 13: pando.sharding.v1.Issued
-	(*Part)(nil),           // 14: pando.sharding.v1.Part
-	(*Got)(nil),            // 15: pando.sharding.v1.Got
-	(*Done)(nil),           // 16: pando.sharding.v1.Done
-	(*Leave)(nil),          // 17: pando.sharding.v1.Leave
-	(*Left)(nil),           // 18: pando.sharding.v1.Left
-	(*DetachProbe)(nil),    // 19: pando.sharding.v1.DetachProbe
-	(*DetachProbeAck)(nil), // 20: pando.sharding.v1.DetachProbeAck
-	(*Cargo)(nil),          // 21: pando.sharding.v1.Cargo
-	(*Entity)(nil),         // 22: pando.sharding.v1.Entity
-	(*Saved)(nil),          // 23: pando.sharding.v1.Saved
-	(*Arrived)(nil),        // 24: pando.sharding.v1.Arrived
-	(*LateState)(nil),      // 25: pando.sharding.v1.LateState
-	(*Flush)(nil),          // 26: pando.sharding.v1.Flush
-	(*Flushed)(nil),        // 27: pando.sharding.v1.Flushed
+	(*Packet)(nil),    // 0: pando.sharding.v1.Packet
+	(*Census)(nil),    // 1: pando.sharding.v1.Census
+	(*Claims)(nil),    // 2: pando.sharding.v1.Claims
+	(*Claim)(nil),     // 3: pando.sharding.v1.Claim
+	(*Spans)(nil),     // 4: pando.sharding.v1.Spans
+	(*Node)(nil),      // 5: pando.sharding.v1.Node
+	(*Plan)(nil),      // 6: pando.sharding.v1.Plan
+	(*Planned)(nil),   // 7: pando.sharding.v1.Planned
+	(*Fetch)(nil),     // 8: pando.sharding.v1.Fetch
+	(*Report)(nil),    // 9: pando.sharding.v1.Report
+	(*Pins)(nil),      // 10: pando.sharding.v1.Pins
+	(*Learn)(nil),     // 11: pando.sharding.v1.Learn
+	(*Issue)(nil),     // 12: pando.sharding.v1.Issue
+	(*Issued)(nil),    // 13: pando.sharding.v1.Issued
+	(*Part)(nil),      // 14: pando.sharding.v1.Part
+	(*Got)(nil),       // 15: pando.sharding.v1.Got
+	(*Done)(nil),      // 16: pando.sharding.v1.Done
+	(*Leave)(nil),     // 17: pando.sharding.v1.Leave
+	(*Left)(nil),      // 18: pando.sharding.v1.Left
+	(*Cargo)(nil),     // 19: pando.sharding.v1.Cargo
+	(*Entity)(nil),    // 20: pando.sharding.v1.Entity
+	(*Saved)(nil),     // 21: pando.sharding.v1.Saved
+	(*Arrived)(nil),   // 22: pando.sharding.v1.Arrived
+	(*LateState)(nil), // 23: pando.sharding.v1.LateState
+	(*Flushed)(nil),   // 24: pando.sharding.v1.Flushed
 }
 var file_pando_sharding_shard_proto_depIdxs = []int32{
 	1,  // 0: pando.sharding.v1.Packet.census:type_name -> pando.sharding.v1.Census
@@ -2062,27 +1885,25 @@ var file_pando_sharding_shard_proto_depIdxs = []int32{
 	8,  // 11: pando.sharding.v1.Packet.fetch:type_name -> pando.sharding.v1.Fetch
 	9,  // 12: pando.sharding.v1.Packet.report:type_name -> pando.sharding.v1.Report
 	11, // 13: pando.sharding.v1.Packet.learn:type_name -> pando.sharding.v1.Learn
-	19, // 14: pando.sharding.v1.Packet.detach_probe:type_name -> pando.sharding.v1.DetachProbe
-	20, // 15: pando.sharding.v1.Packet.detach_probe_ack:type_name -> pando.sharding.v1.DetachProbeAck
-	10, // 16: pando.sharding.v1.Packet.pins:type_name -> pando.sharding.v1.Pins
-	3,  // 17: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
-	4,  // 18: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
-	5,  // 19: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
-	4,  // 20: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
-	4,  // 21: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
-	4,  // 22: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
-	4,  // 23: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
-	11, // 24: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
-	22, // 25: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
-	5,  // 26: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
-	23, // 27: pando.sharding.v1.Entity.saved:type_name -> pando.sharding.v1.Saved
-	5,  // 28: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
-	22, // 29: pando.sharding.v1.LateState.rest:type_name -> pando.sharding.v1.Entity
-	30, // [30:30] is the sub-list for method output_type
-	30, // [30:30] is the sub-list for method input_type
-	30, // [30:30] is the sub-list for extension type_name
-	30, // [30:30] is the sub-list for extension extendee
-	0,  // [0:30] is the sub-list for field type_name
+	10, // 14: pando.sharding.v1.Packet.pins:type_name -> pando.sharding.v1.Pins
+	3,  // 15: pando.sharding.v1.Claims.kinds:type_name -> pando.sharding.v1.Claim
+	4,  // 16: pando.sharding.v1.Claim.now:type_name -> pando.sharding.v1.Spans
+	5,  // 17: pando.sharding.v1.Spans.nodes:type_name -> pando.sharding.v1.Node
+	4,  // 18: pando.sharding.v1.Plan.now:type_name -> pando.sharding.v1.Spans
+	4,  // 19: pando.sharding.v1.Plan.target:type_name -> pando.sharding.v1.Spans
+	4,  // 20: pando.sharding.v1.Planned.now:type_name -> pando.sharding.v1.Spans
+	4,  // 21: pando.sharding.v1.Learn.now:type_name -> pando.sharding.v1.Spans
+	11, // 22: pando.sharding.v1.Leave.kinds:type_name -> pando.sharding.v1.Learn
+	20, // 23: pando.sharding.v1.Cargo.entities:type_name -> pando.sharding.v1.Entity
+	5,  // 24: pando.sharding.v1.Entity.detached_on:type_name -> pando.sharding.v1.Node
+	21, // 25: pando.sharding.v1.Entity.saved:type_name -> pando.sharding.v1.Saved
+	5,  // 26: pando.sharding.v1.LateState.from:type_name -> pando.sharding.v1.Node
+	20, // 27: pando.sharding.v1.LateState.rest:type_name -> pando.sharding.v1.Entity
+	28, // [28:28] is the sub-list for method output_type
+	28, // [28:28] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_pando_sharding_shard_proto_init() }
@@ -2105,8 +1926,6 @@ func file_pando_sharding_shard_proto_init() {
 		(*Packet_Fetch)(nil),
 		(*Packet_Report)(nil),
 		(*Packet_Learn)(nil),
-		(*Packet_DetachProbe)(nil),
-		(*Packet_DetachProbeAck)(nil),
 		(*Packet_Pins)(nil),
 	}
 	type x struct{}
@@ -2115,7 +1934,7 @@ func file_pando_sharding_shard_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_sharding_shard_proto_rawDesc), len(file_pando_sharding_shard_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   28,
+			NumMessages:   25,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -61,10 +61,6 @@ func encode(m placement.Message) *shardpb.Packet {
 		p.Body = &shardpb.Packet_Done{Done: &shardpb.Done{Id: b.ID}}
 	case placement.Leave:
 		p.Body = &shardpb.Packet_Leave{Leave: &shardpb.Leave{Kinds: encodeList(b.Kinds, encodeCorrection)}}
-	case placement.DetachProbe:
-		p.Body = &shardpb.Packet_DetachProbe{DetachProbe: &shardpb.DetachProbe{}}
-	case placement.DetachProbeAck:
-		p.Body = &shardpb.Packet_DetachProbeAck{DetachProbeAck: &shardpb.DetachProbeAck{}}
 	case placement.LeaveAck:
 		p.Body = &shardpb.Packet_Left{Left: &shardpb.Left{}}
 	default:
@@ -148,10 +144,6 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 		return placement.HandOffDone{ID: b.Done.GetId()}
 	case *shardpb.Packet_Leave:
 		return placement.Leave{Kinds: decodeList(d, b.Leave.GetKinds(), d.correction)}
-	case *shardpb.Packet_DetachProbe:
-		return placement.DetachProbe{}
-	case *shardpb.Packet_DetachProbeAck:
-		return placement.DetachProbeAck{}
 	case *shardpb.Packet_Left:
 		return placement.LeaveAck{}
 	}

@@ -30,8 +30,6 @@ var messages = []placement.Message{
 	{View: 8, Body: placement.Leave{}},
 	{View: 8, Body: placement.Leave{Kinds: []placement.Correction{{Kind: "room", Current: spans}}}},
 	{View: 9, Body: placement.LeaveAck{}},
-	{View: 9, Body: placement.DetachProbe{}},
-	{View: 9, Body: placement.DetachProbeAck{}},
 	{View: 10, Body: placement.Plan{Kind: "room", Number: 3, Current: spans, Target: spans[1:]}},
 	{View: 11, Body: placement.PlanAck{Kind: "room", Number: 3, Left: 7, Current: spans}},
 	{View: 12, Body: placement.FetchPlans{}},

@@ -1408,7 +1408,7 @@ type Progress struct {
 	View          uint64                 `protobuf:"varint,5,opt,name=view,proto3" json:"view,omitempty"`                         // the sender refuses proposals from earlier views
 	StopView      uint64                 `protobuf:"varint,6,opt,name=stop_view,json=stopView,proto3" json:"stop_view,omitempty"` // the view in which the sender learned that its node stops; 0 = it does not
 	DiskFull      bool                   `protobuf:"varint,7,opt,name=disk_full,json=diskFull,proto3" json:"disk_full,omitempty"` // only the reserve is left
-	Draining      *bool                  `protobuf:"varint,8,opt,name=draining,proto3,oneof" json:"draining,omitempty"`           // the sender wants to have no ranges; always set, or release 510fe830 refuses to drain
+	Draining      *bool                  `protobuf:"varint,8,opt,name=draining,proto3,oneof" json:"draining,omitempty"`           // the sender wants to have no ranges
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

@@ -16,7 +16,7 @@ type UnfinalizedError struct {
 
 func (*UnfinalizedError) Error() string {
 	return `a cluster that has not finalized protocol version 4 is using it; run "pandoctl finalize" on the old cluster ` +
-		`once it runs release 510fe830, or stop all nodes and start all of them with this release`
+		`before you roll it to release 0.8.0, or stop all nodes and start all of them with this release`
 }
 
 // checkUpgradable returns an [UnfinalizedError] unless the schema has at least minVersion, or its lease is

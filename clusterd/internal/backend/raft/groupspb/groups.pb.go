@@ -24,25 +24,24 @@ const (
 // Packet is all that one node has for another at one moment: the heartbeat of
 // all its groups, the answer to the other's, and messages of single groups.
 type Packet struct {
-	state            protoimpl.MessageState `protogen:"open.v1"`
-	From             uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"` // node id of the sender
-	To               uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`     // node id of the receiver: a packet for another one is refused
-	Beat             *Beat                  `protobuf:"bytes,3,opt,name=beat,proto3" json:"beat,omitempty"`
-	Echoes           []*Echo                `protobuf:"bytes,4,rep,name=echoes,proto3" json:"echoes,omitempty"`
-	Items            []*Item                `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
-	PlanView         uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
-	PlanNumber       uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
-	Full             bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                                 // the sender's disk has space only for votes and deletions
-	SupportsRecovery bool                   `protobuf:"varint,9,opt,name=supports_recovery,json=supportsRecovery,proto3" json:"supports_recovery,omitempty"` // always set, because nodes of 510fe830 require it
-	Unwritable       bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                                    // the sender's disk accepts no writes
-	Standby          bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                                          // the sender is never a primary
-	Critical         bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                                        // the sender's disk is full, and half of its reserve is used too
-	Express          bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                                          // it may overtake others, and has only from, to and one Beat, one Echo or votes
-	MemoryFull       bool                   `protobuf:"varint,14,opt,name=memory_full,json=memoryFull,proto3" json:"memory_full,omitempty"`                  // the sender has reached its memory limit
-	Reluctant        bool                   `protobuf:"varint,15,opt,name=reluctant,proto3" json:"reluctant,omitempty"`                                      // the sender is a primary of last resort; this overrides standby
-	Spare            uint64                 `protobuf:"varint,60,opt,name=spare,proto3" json:"spare,omitempty"`                                              // the bytes that the sender's disk has for catching up; 0 if unknown
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	From          uint64                 `protobuf:"varint,1,opt,name=from,proto3" json:"from,omitempty"` // node id of the sender
+	To            uint64                 `protobuf:"varint,2,opt,name=to,proto3" json:"to,omitempty"`     // node id of the receiver: a packet for another one is refused
+	Beat          *Beat                  `protobuf:"bytes,3,opt,name=beat,proto3" json:"beat,omitempty"`
+	Echoes        []*Echo                `protobuf:"bytes,4,rep,name=echoes,proto3" json:"echoes,omitempty"`
+	Items         []*Item                `protobuf:"bytes,5,rep,name=items,proto3" json:"items,omitempty"`
+	PlanView      uint64                 `protobuf:"varint,6,opt,name=plan_view,json=planView,proto3" json:"plan_view,omitempty"` // the newest plan that the sender has heard of
+	PlanNumber    uint64                 `protobuf:"varint,7,opt,name=plan_number,json=planNumber,proto3" json:"plan_number,omitempty"`
+	Full          bool                   `protobuf:"varint,8,opt,name=full,proto3" json:"full,omitempty"`                                // the sender's disk has space only for votes and deletions
+	Unwritable    bool                   `protobuf:"varint,10,opt,name=unwritable,proto3" json:"unwritable,omitempty"`                   // the sender's disk accepts no writes
+	Standby       bool                   `protobuf:"varint,11,opt,name=standby,proto3" json:"standby,omitempty"`                         // the sender is never a primary
+	Critical      bool                   `protobuf:"varint,12,opt,name=critical,proto3" json:"critical,omitempty"`                       // the sender's disk is full, and half of its reserve is used too
+	Express       bool                   `protobuf:"varint,13,opt,name=express,proto3" json:"express,omitempty"`                         // it may overtake others, and has only from, to and one Beat, one Echo or votes
+	MemoryFull    bool                   `protobuf:"varint,14,opt,name=memory_full,json=memoryFull,proto3" json:"memory_full,omitempty"` // the sender has reached its memory limit
+	Reluctant     bool                   `protobuf:"varint,15,opt,name=reluctant,proto3" json:"reluctant,omitempty"`                     // the sender is a primary of last resort
+	Spare         uint64                 `protobuf:"varint,60,opt,name=spare,proto3" json:"spare,omitempty"`                             // the bytes that the sender's disk has for catching up; 0 if unknown
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Packet) Reset() {
@@ -127,13 +126,6 @@ func (x *Packet) GetPlanNumber() uint64 {
 func (x *Packet) GetFull() bool {
 	if x != nil {
 		return x.Full
-	}
-	return false
-}
-
-func (x *Packet) GetSupportsRecovery() bool {
-	if x != nil {
-		return x.SupportsRecovery
 	}
 	return false
 }
@@ -1032,7 +1024,7 @@ var File_pando_groups_groups_proto protoreflect.FileDescriptor
 
 const file_pando_groups_groups_proto_rawDesc = "" +
 	"\n" +
-	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xf7\x03\n" +
+	"\x19pando/groups/groups.proto\x12\x0fpando.groups.v1\"\xd0\x03\n" +
 	"\x06Packet\x12\x12\n" +
 	"\x04from\x18\x01 \x01(\x04R\x04from\x12\x0e\n" +
 	"\x02to\x18\x02 \x01(\x04R\x02to\x12)\n" +
@@ -1042,8 +1034,7 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\tplan_view\x18\x06 \x01(\x04R\bplanView\x12\x1f\n" +
 	"\vplan_number\x18\a \x01(\x04R\n" +
 	"planNumber\x12\x12\n" +
-	"\x04full\x18\b \x01(\bR\x04full\x12+\n" +
-	"\x11supports_recovery\x18\t \x01(\bR\x10supportsRecovery\x12\x1e\n" +
+	"\x04full\x18\b \x01(\bR\x04full\x12\x1e\n" +
 	"\n" +
 	"unwritable\x18\n" +
 	" \x01(\bR\n" +
@@ -1054,7 +1045,8 @@ const file_pando_groups_groups_proto_rawDesc = "" +
 	"\vmemory_full\x18\x0e \x01(\bR\n" +
 	"memoryFull\x12\x1c\n" +
 	"\treluctant\x18\x0f \x01(\bR\treluctant\x12\x14\n" +
-	"\x05spare\x18< \x01(\x04R\x05spare\"\xa4\x01\n" +
+	"\x05spare\x18< \x01(\x04R\x05spareJ\x04\b\t\x10\n" +
+	"\"\xa4\x01\n" +
 	"\x04Beat\x12\x12\n" +
 	"\x04boot\x18\x01 \x01(\x04R\x04boot\x12\x14\n" +
 	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\x12\x16\n" +
