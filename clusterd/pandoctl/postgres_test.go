@@ -80,7 +80,7 @@ func TestSystemCopyToPostgresAndResume(t *testing.T) {
 	s := newMovingShop(t)
 	s.stop()
 	s.pandoctl(copyArgs(s.dirs), 0, "is complete", "6 states, 1 timers, 1 tasks")
-	s.awaitSQL(`EXISTS (SELECT FROM pando.migrations WHERE version = 2)`) // the source has protocol version 4
+	s.awaitSQL(`EXISTS (SELECT FROM pando.migrations WHERE version = 3)`) // the source has protocol version 5
 	s.resume()
 }
 
