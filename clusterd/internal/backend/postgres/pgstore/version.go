@@ -138,13 +138,14 @@ func (db *DB) Finalize(ctx context.Context, identity string, protocol uint32) er
 	return err
 }
 
-// readProtocol sets db.Protocol. A schema is unused if no cluster has leased it, and no import has filled it.
+// readProtocol sets db.Protocol. A schema is unused if no cluster has leased it, and no import has filled it with shards
+// that have served.
 func (db *DB) readProtocol(ctx context.Context, tx pgx.Tx) error {
 	var version int
 	var used bool
 	err := tx.QueryRow(ctx, qualify(`SELECT (`+readVersion+`), counter > 0 FROM pando.cluster`, db.schema)).Scan(&version, &used)
 	if used = used || version > minVersion; err == nil && !used {
-		err = tx.QueryRow(ctx, qualify(`SELECT EXISTS (SELECT FROM pando.entities)`, db.schema)).Scan(&used)
+		err = tx.QueryRow(ctx, qualify(`SELECT EXISTS (SELECT FROM pando.shards WHERE run > 0)`, db.schema)).Scan(&used)
 	}
 	if used {
 		db.Protocol = uint32(version + protocolOffset)

@@ -122,8 +122,7 @@ func TestSystemImportKeepsProtocolVersion(t *testing.T) {
 		pool := newPool(t)
 		im := must(BeginImport(t.Context(), pool, Config{Shards: 1}))
 		defer im.Close()
-		kinds := []*durablepb.Kind{{Name: "typed:page", Entities: []*durablepb.Entity{{Id: "a"}}}}
-		wantErr(t, im.Shard(t.Context(), 0, &durablepb.Shard{Kinds: kinds}), nil)
+		wantErr(t, im.Shard(t.Context(), 0, &durablepb.Shard{Run: 1}), nil)
 		wantErr(t, im.RequireProtocol(t.Context(), protocol), nil)
 		wantErr(t, im.Commit(t.Context()), nil)
 		if got := must(Open(t.Context(), pool, Config{})).Protocol; got != protocol {
