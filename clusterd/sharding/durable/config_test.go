@@ -31,7 +31,7 @@ func TestStoreOfNewerProtocolIsRefused(t *testing.T) {
 		Services: []clusterd.Service{Host(Config{Store: storeWith(t, layout.ProtocolOp(9), store.Put([]byte("a new kind of key"), nil))})},
 	}
 	_, err := clusterd.Start(t.Context(), k)
-	if want := "needs protocol version 9, and this release speaks versions up to 4"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "needs protocol version 9, and this release speaks versions up to 5"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
 	}
 }
