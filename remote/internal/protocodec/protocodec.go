@@ -7,6 +7,8 @@
 //   - They do not limit recursion. The receiver checks the depth, if the type can contain itself.
 //   - They skip extensions, and the fields that were added after their generation. Such a type is left to package
 //     proto, after one comparison per process.
+//   - Those of generators before v0.6.2 drop a negative zero, and drop or mismeasure a nil message in a oneof. That
+//     comparison finds them too.
 //
 // All functions are safe for concurrent use.
 package protocodec
@@ -32,7 +34,7 @@ type generated interface {
 func Append(b []byte, m proto.Message) (name string, _ []byte, err error) {
 	if g, ok := m.(generated); ok {
 		if t := typeOf(g); t != nil {
-			if out, err := appendGenerated(b, g); err == nil && t.layout.accepts(out[len(b):], 0) {
+			if out, ok := appendGenerated(b, g); ok && t.layout.accepts(out[len(b):], 0) {
 				return t.name, out, nil
 			}
 		}
@@ -41,11 +43,14 @@ func Append(b []byte, m proto.Message) (name string, _ []byte, err error) {
 	return string(proto.MessageName(m)), out, err
 }
 
-func appendGenerated(b []byte, m generated) ([]byte, error) {
+// appendGenerated fails unless the methods agree on the size. They write backward from the end, so a size that
+// is too large leaves the buffer's earlier contents in front, and one that is too small makes them panic.
+func appendGenerated(b []byte, m generated) (_ []byte, ok bool) {
+	defer func() { _ = recover() }()
 	size := m.SizeVT()
 	out := slices.Grow(b, size)[:len(b)+size]
-	_, err := m.MarshalToSizedBufferVT(out[len(b):])
-	return out, err
+	written, err := m.MarshalToSizedBufferVT(out[len(b):])
+	return out, err == nil && written == size
 }
 
 // Decoder decodes the messages of one type.

@@ -36,7 +36,8 @@ func tree(depth int) (t *kindspb.Tree) {
 // checkArrives sends m to a receiver with generated methods, and to one without.
 func checkArrives(t *testing.T, m proto.Message) {
 	t.Helper()
-	name, out, err := Append([]byte("head"), m)
+	used := bytes.Repeat([]byte("x"), 256) // an even number of these bytes is a well-formed field
+	name, out, err := Append(append(used[:0], "head"...), m)
 	payload, ok := bytes.CutPrefix(out, []byte("head"))
 	if err != nil || !ok || name != string(proto.MessageName(m)) {
 		t.Fatalf("%T: got %q, %q, %v", m, name, out, err)
@@ -60,7 +61,7 @@ func TestMessagesArrive(t *testing.T) {
 }
 
 func TestCurrentMethodsAreUsed(t *testing.T) {
-	for _, m := range []generated{everyKind(), tree(maxDepth)} {
+	for _, m := range []generated{everyKind(), tree(maxDepth), new(kindspb.MarchPause), new(kindspb.V060Pause)} {
 		_, payload, _ := Append(nil, m)
 		if typ := typeOf(m); typ == nil || !typ.layout.accepts(payload, 0) {
 			t.Errorf("%T is left to package proto", m)
@@ -75,6 +76,39 @@ func TestStaleMethodsLoseNoField(t *testing.T) {
 	stale := &kindspb.Stale{Text: "a", Added: 1}
 	checkArrives(t, stale)
 	checkArrives(t, &kindspb.Holder{Stale: map[string]*kindspb.Stale{"k": stale}})
+}
+
+func TestOlderGeneratorsAlterNothing(t *testing.T) {
+	zero := math.Copysign(0, -1)
+	march, v060 := &kindspb.MarchStep{Kind: &kindspb.MarchStep_Pause{}, Seq: 7}, &kindspb.V060Step{Kind: &kindspb.V060Step_Pause{}, Seq: 7}
+	for _, m := range []proto.Message{
+		march, &kindspb.MarchPlan{Id: 1, Steps: []*kindspb.MarchStep{march, nil, march}},
+		&kindspb.MarchFar{Kind: &kindspb.MarchFar_Pause{}},
+		&kindspb.MarchPoint{X: zero}, &kindspb.MarchPoint{Y: float32(zero)},
+		&kindspb.MarchMap{Points: map[string]*kindspb.MarchPoint{"a": {X: zero}}},
+		v060, &kindspb.V060Plan{Id: 1, Steps: []*kindspb.V060Step{v060, nil, v060}},
+		&kindspb.V060Point{X: zero}, &kindspb.V060Point{Y: float32(zero)},
+		&kindspb.V060Map{Points: map[string]*kindspb.V060Point{"a": {X: zero}}},
+		&kindspb.Kinds{Large: zero, Small: float32(zero), Choice: &kindspb.Kinds_ChosenLeaf{}},
+	} {
+		checkArrives(t, m)
+	}
+}
+
+// mismeasured stands for a defect that no sample reveals.
+type mismeasured struct {
+	*kindspb.Leaf
+	by int
+}
+
+func (m mismeasured) SizeVT() int { return m.Leaf.SizeVT() + m.by }
+
+func TestWrongSizeIsNoticed(t *testing.T) {
+	for by := -1; by <= 1; by++ {
+		if _, ok := appendGenerated(nil, mismeasured{&kindspb.Leaf{Text: "a"}, by}); ok != (by == 0) {
+			t.Errorf("a size that is off by %d: got %v", by, ok)
+		}
+	}
 }
 
 func TestTypeWithExtensionsIsUnsupported(t *testing.T) {

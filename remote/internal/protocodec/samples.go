@@ -1,12 +1,16 @@
 package protocodec
 
 import (
+	"bytes"
+	"math"
+
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
 // agreesWithProto reports whether the generated methods of a type and package proto read each other's encoding
-// of every field, including those of nested messages. They do not if only one of the two files was regenerated.
+// of every field, including those of nested messages. They do not if only one of the two files was regenerated, or
+// if the generator has a defect that concerns one of the fields.
 func agreesWithProto(typ protoreflect.MessageType) bool {
 	for _, sample := range (sampler{}).samples(typ) {
 		if !roundTrips(sample.Interface().(generated)) {
@@ -22,8 +26,16 @@ func roundTrips(m generated) bool {
 	if err != nil || readGenerated.UnmarshalVT(written) != nil {
 		return false
 	}
-	written, err = appendGenerated(nil, m)
-	return err == nil && proto.Unmarshal(written, read) == nil && proto.Equal(read, m) && proto.Equal(readGenerated, m)
+	written, ok := appendGenerated(nil, m)
+	return ok && proto.Unmarshal(written, read) == nil && identical(read, m) && identical(readGenerated, m)
+}
+
+// identical is like proto.Equal, but also compares the signs of zeros. The maps of a sample have one entry, so its
+// encoding is stable.
+func identical(a, b proto.Message) bool {
+	x, errA := proto.Marshal(a)
+	y, errB := proto.Marshal(b)
+	return errA == nil && errB == nil && bytes.Equal(x, y) && proto.Equal(a, b)
 }
 
 // sampler holds the message types whose fields have samples already.
@@ -49,8 +61,16 @@ func (s sampler) fieldSamples(typ protoreflect.MessageType, f protoreflect.Field
 	} else if f.IsMap() {
 		zero, kind = zero.Map().NewValue(), f.MapValue().Kind()
 	}
-	values := []protoreflect.Value{nonZero(kind, zero)}
-	if kind == protoreflect.MessageKind {
+	values := []protoreflect.Value{zero, nonZero(kind, zero)}
+	switch kind {
+	case protoreflect.FloatKind:
+		values = append(values, protoreflect.ValueOfFloat32(float32(math.Copysign(0, -1))))
+	case protoreflect.DoubleKind:
+		values = append(values, protoreflect.ValueOfFloat64(math.Copysign(0, -1)))
+	case protoreflect.MessageKind:
+		if canHoldNil(f) {
+			values = append(values, protoreflect.ValueOfMessage(zero.Message().Type().Zero()))
+		}
 		for _, nested := range s.samples(zero.Message().Type()) {
 			values = append(values, protoreflect.ValueOfMessage(nested))
 		}
@@ -68,6 +88,11 @@ func (s sampler) fieldSamples(typ protoreflect.MessageType, f protoreflect.Field
 		samples = append(samples, m)
 	}
 	return samples
+}
+
+// canHoldNil reports whether a nil message in a field stands for an empty one, and not for its absence.
+func canHoldNil(f protoreflect.FieldDescriptor) bool {
+	return f.IsList() || f.IsMap() || f.ContainingOneof() != nil && !f.ContainingOneof().IsSynthetic()
 }
 
 // nonZero returns a value whose encoding differs between the kinds that share its Go type. For a message, it
