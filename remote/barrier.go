@@ -147,7 +147,7 @@ func (q *userQueue) mark() (pending []*marker, ok bool) {
 	if n == 0 || q.markers[n-1].sent != q.stats.sent.Load() {
 		q.open = append(q.open, q.newMarkerBatch())
 		q.opened++
-		for _, f := range q.flows.roundRobin {
+		for _, f := range q.flows.all() {
 			f.items = append(f.items, flowItem{b: q.newMarkerBatch()})
 		}
 		wake = q.clearIdle()

@@ -93,11 +93,16 @@ type Config struct {
 	// MaxMessage is the maximum size of an encoded message or reply, in bytes. Split larger data into
 	// parts. Services that store data need at least the default. Default 4 MiB.
 	MaxMessage int
-	// QueueBytes limits the encoded bytes of queued and unacknowledged user messages for one peer.
-	// Failure replies to asks may exceed the limit by one eighth. Lanes that are nearly empty may use
+	// QueueBytes sets a fixed limit on the encoded bytes of queued and unacknowledged user messages for
+	// one peer. Failure replies to asks may exceed the limit by one eighth. Lanes that are nearly empty may use
 	// half of that reserve. The internal messages of services have a separate quota of QueueBytes.
 	// Messages beyond the limit are dropped with a warning, and one that exceeds it alone, with its
-	// headers, fails with [ErrTooLarge]. Default 16 MiB.
+	// headers, fails with [ErrTooLarge].
+	//
+	// By default, memory bounds the queue to a node. Ref.Send waits at 16 MiB at the latest. Beyond that,
+	// tells, asks, replies and publications share a quarter of the memory limit (see [actor.System]), or 1 GiB
+	// if there is no limit. One peer gets half of what the others leave of that, and nothing while the
+	// process is near its limit. Queues to and from a system that uses [Connect] hold 16 MiB.
 	QueueBytes int
 	// ControlMessages and ControlBytes limit the number and total size of the control messages
 	// queued for one peer. A single message may exceed ControlBytes. Default 512 and 1 MiB.
@@ -146,7 +151,8 @@ type Config struct {
 	// 1048576.
 	MaxWatches int
 
-	versions wire.Versions // the protocol versions to offer; only tests set it
+	versions    wire.Versions // the protocol versions to offer; only tests set it
+	fixedQueues bool          // the program has set QueueBytes
 	// maxClientConns is the number of inbound connections from which tunnels are refused.
 	maxClientConns int
 }
@@ -169,6 +175,7 @@ func (c Config) withDefaults() (Config, error) {
 	setDefault(&faults, "ForgetAfter", &c.ForgetAfter, 24*time.Hour)
 	setDefault(&faults, "CompressBytes", &c.CompressBytes, 1024)
 	setDefault(&faults, "MaxMessage", &c.MaxMessage, 4<<20)
+	c.fixedQueues = c.QueueBytes != 0
 	setDefault(&faults, "QueueBytes", &c.QueueBytes, 16<<20)
 	setDefault(&faults, "ControlMessages", &c.ControlMessages, 512)
 	setDefault(&faults, "ControlBytes", &c.ControlBytes, 1<<20)

@@ -268,6 +268,6 @@ func (p *peer) warnOverflow(id string) {
 		return
 	}
 	fullest := slices.MaxFunc(p.users, func(a, b *userQueue) int { return cmp.Compare(a.held().total(), b.held().total()) })
-	p.r.log.Warn("send queue is full; dropping messages", "to", p.address, "lane", fullest.l.name(), "receiver", id, "limit", p.quota.limit,
-		"remedy", "check the link and the peer, and use Send or Ask instead of Tell; a higher QueueBytes helps only with bursts")
+	p.r.log.Warn("send queue is full; dropping messages", "to", p.address, "lane", fullest.l.name(), "receiver", id, "bytes", p.quota.total(),
+		"remedy", "check the link and the peer, and use Send or Ask instead of Tell; for larger bursts, leave QueueBytes unset and give the node more memory")
 }

@@ -22,7 +22,7 @@
 // Both directions are independent, so simultaneous dials do not conflict. Idle connections are closed.
 //
 //   - User messages: at most once, in order for each pair of sender and
-//     receiver. They wait, up to Config.QueueBytes, while the peer is unreachable. A broken
+//     receiver. They wait in a bounded queue while the peer is slow or unreachable; see Config.QueueBytes. A broken
 //     connection loses and duplicates nothing while both processes run. An unsendable message
 //     becomes a dead letter with its reason: the queue is full (actor.ErrMailboxFull), the node
 //     was removed or restarted (actor.ErrNodeRemoved), the message has no codec or is too large
@@ -55,9 +55,9 @@
 //
 // A protobuf message is encoded and decoded about twice as fast if it has the methods that
 // [vtprotobuf] generates for its features size, marshal and unmarshal. The wire format is the same,
-// except that those methods send a negative zero as zero, so nodes need not agree on them. A type
-// whose generated methods are older than its fields is left to package proto. Stored data never uses
-// them.
+// so nodes need not agree on them. A type is left to package proto if its methods are older than its
+// fields, or would alter a message. Before vtprotobuf v0.6.2, that can be any type with a float or with a
+// message in a oneof. Stored data never uses the methods.
 //
 // Config.DisableBusyPoll stops readers from polling their sockets between rapid asks.
 //

@@ -18,6 +18,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/wire"
 	"github.com/pando-go/pando/remote/memnet"
 )
@@ -33,6 +34,7 @@ type fakeSystem struct {
 	onMail  func(mail)
 	sink    func(mail) // takes all messages, if set
 	onSpawn func(kind, id, name string) (*pa.PID, error)
+	memory  proclimit.Gauge
 	exposed atomic.Bool // what Exposed says of every name
 
 	mu      sync.Mutex
@@ -57,10 +59,11 @@ func newFake(name, address string, uid uint64) *fakeSystem {
 	return &fakeSystem{name: name, node: Node{address, uid}, proto: ps}
 }
 
-func (s *fakeSystem) Name() string           { return s.name }
-func (s *fakeSystem) Address() string        { return s.node.Address }
-func (s *fakeSystem) UID() uint64            { return s.node.UID }
-func (s *fakeSystem) Proto() *pa.ActorSystem { return s.proto }
+func (s *fakeSystem) Name() string             { return s.name }
+func (s *fakeSystem) Address() string          { return s.node.Address }
+func (s *fakeSystem) UID() uint64              { return s.node.UID }
+func (s *fakeSystem) Proto() *pa.ActorSystem   { return s.proto }
+func (s *fakeSystem) Memory() *proclimit.Gauge { return &s.memory }
 
 // fakeInlet hands in messages for one id.
 type fakeInlet struct {

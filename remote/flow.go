@@ -14,10 +14,15 @@ import (
 // the receiver's messages use the shared batches again. This preserves the order for each pair of sender
 // and receiver.
 
+// maxActiveFlows bounds the flows that the lane examines for each fragment. A burst of large replies has
+// thousands.
+const maxActiveFlows = 4 * wire.MaxTransfers
+
 // flows holds the flows of one queue. The queue's lock guards it.
 type flows struct {
 	byReceiver   map[receiver]*flow
-	roundRobin   []*flow   // the first is served next
+	roundRobin   []*flow   // at most maxActiveFlows; the first is served next
+	waiting      []*flow   // the others; the first takes the place of the next flow that finishes an item
 	partialBytes int       // total size of the partly sent transfers
 	partialCount int       // number of partly sent transfers
 	blocked      *transfer // the oldest transfer that waits for space at the peer; later ones wait behind it
@@ -73,9 +78,19 @@ func (fs *flows) add(to receiver, after uint64) *flow {
 	}
 	f := &flow{to: to, after: after}
 	fs.byReceiver[to] = f
-	fs.roundRobin = append(fs.roundRobin, f)
+	fs.schedule(f)
 	return f
 }
+
+func (fs *flows) schedule(f *flow) {
+	if len(fs.roundRobin) < maxActiveFlows {
+		fs.roundRobin = append(fs.roundRobin, f)
+	} else {
+		fs.waiting = append(fs.waiting, f)
+	}
+}
+
+func (fs *flows) all() []*flow { return slices.Concat(fs.roundRobin, fs.waiting) }
 
 func (fs *flows) newTransfer(e *wire.Outgoing, cost cost) *transfer {
 	fs.lastID++
@@ -88,13 +103,11 @@ func (fs *flows) takeNext(q *userQueue) *batch {
 	for range len(fs.roundRobin) {
 		f := fs.roundRobin[0]
 		fs.roundRobin = append(fs.roundRobin[1:], f)
-		for len(f.items) > 0 && f.items[0].isTooBig(q) {
+		if f.items[0].isTooBig(q) { // the lane calls again while the flows are ready
 			q.tooBig = append(q.tooBig, f.items[0].t)
 			q.release(f.items[0].t.cost)
 			fs.unblock(f.items[0].t)
 			fs.pop(f)
-		}
-		if len(f.items) == 0 {
 			continue
 		}
 		if fs.canTake(f, q) {
@@ -175,12 +188,21 @@ func (fs *flows) takeFrom(f *flow) *batch {
 	return b
 }
 
-// pop removes the first item of a flow, and removes the flow if it is then empty.
+// pop removes the first item of an active flow. The flow ends if it is then empty, and otherwise yields to a
+// waiting one.
 func (fs *flows) pop(f *flow) {
-	f.items = slices.Delete(f.items, 0, 1)
-	if len(f.items) == 0 {
+	f.items = dropFirst(f.items)
+	if len(f.items) > 0 && len(fs.waiting) == 0 {
+		return
+	}
+	fs.roundRobin = slices.DeleteFunc(fs.roundRobin, func(o *flow) bool { return o == f })
+	if len(fs.waiting) > 0 {
+		fs.roundRobin, fs.waiting = append(fs.roundRobin, fs.waiting[0]), dropFirst(fs.waiting)
+	}
+	if len(f.items) > 0 {
+		fs.schedule(f)
+	} else {
 		delete(fs.byReceiver, f.to)
-		fs.roundRobin = slices.DeleteFunc(fs.roundRobin, func(o *flow) bool { return o == f })
 	}
 }
 
@@ -199,7 +221,7 @@ func (fs *flows) abandon(t *transfer) bool {
 // drain removes all queued items, and returns them as batches from which to make dead letters.
 func (fs *flows) drain() []*batch {
 	var out []*batch
-	for _, f := range fs.roundRobin {
+	for _, f := range fs.all() {
 		for _, i := range f.items {
 			if i.t != nil {
 				out = append(out, &batch{transfer: i.t})

@@ -22,6 +22,7 @@ func TestSendQueueWarnings(t *testing.T) {
 			bubble(t, func(c *cluster) {
 				var log logged
 				a, b := c.start("a:1", 1, log.config), c.start("b:1", 2)
+				a.memory.Set(0, 16<<20)
 				c.Slow("a:1", "b:1", 100*time.Millisecond)
 				for i := range tt.burst + 25*tt.perSecond {
 					a.tell(b.pid("$topic/0//prices/"), make([]byte, 10_000))

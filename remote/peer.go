@@ -75,7 +75,7 @@ type stream struct {
 
 // newPeer is called under r.mu.
 func newPeer(r *Remote, address string) *peer {
-	p := &peer{r: r, address: address, endpoint: endpoint.New(address), lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes)}
+	p := &peer{r: r, address: address, endpoint: endpoint.New(address), lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes, &r.bursts)}
 	p.name = newHostname(p)
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)

@@ -97,8 +97,8 @@ func (rt *route) SendWait(ctx context.Context, to *pa.PID, message any) error {
 	return rt.withPeer(func(p *peer) error { return p.sendWait(ctx, to, message) })
 }
 
-// TrySend queues a message, or returns why not. It is for the router of entities, which cannot wait
-// in SendWait: its receiver may move meanwhile.
+// TrySend queues a message, or returns why not. It is for publishers, and for the router of entities,
+// which cannot wait in SendWait: its receiver may move meanwhile.
 func (rt *route) TrySend(to *pa.PID, message any) error {
 	return rt.withPeer(func(p *peer) error { return p.send(to, message) })
 }
@@ -124,8 +124,11 @@ func (p *peer) send(pid *pa.PID, message any) error {
 	var e wire.Outgoing
 	scratch, err := p.encode(&e, pid, message)
 	if err == nil {
-		q := p.queueForMessage(pid.Id, message)
-		err = q.push(&e, p.classOf(pid, message, len(e.Payload)))
+		q, c := p.queueForMessage(pid.Id, message), p.classOf(pid, message, len(e.Payload))
+		err = q.push(&e, c)
+		if err == actor.ErrMailboxFull && c == ofActors {
+			err = p.pushBurst(q, &e)
+		}
 		if err == actor.ErrMailboxFull && actor.IsRefusal(message) { // the caller of a failed ask must not be left waiting
 			err = q.pushUpTo(&e, ofActors, q.quota.limit+q.quota.limit/8)
 		}
@@ -166,12 +169,29 @@ func (p *peer) encode(e *wire.Outgoing, pid *pa.PID, message any) (scratch *[]by
 	e.To.S = pid.Id
 	e.Type.S, e.Payload, err = p.r.codecs.encode((*scratch)[:0], msg)
 	if err == nil && len(e.Payload) > p.r.cfg.MaxMessage {
-		err = fmt.Errorf("%w: %w: %d bytes, limit %d", actor.ErrNotPortable, ErrTooLarge, len(e.Payload), p.r.cfg.MaxMessage)
+		err = p.r.tooLarge(e.Payload)
 	}
 	if err == nil {
 		p.setSender(e, sender)
 	}
 	return scratch, err
+}
+
+func (r *Remote) tooLarge(payload []byte) error {
+	return fmt.Errorf("%w: %w: %d bytes, limit %d", actor.ErrNotPortable, ErrTooLarge, len(payload), r.cfg.MaxMessage)
+}
+
+// Package pubsub finds this method by type assertion.
+var _ interface{ CheckMessage(any) error } = barrierProcess{}
+
+// CheckMessage encodes a message, and returns why it could not be sent to any node, or nil.
+func (b barrierProcess) CheckMessage(msg any) error {
+	r := b.succession.current.Load()
+	_, payload, err := r.codecs.encode(nil, msg)
+	if err == nil && len(payload) > r.cfg.MaxMessage {
+		return r.tooLarge(payload)
+	}
+	return err
 }
 
 // releaseScratch returns the buffer of encode to its pool, and passes err through.

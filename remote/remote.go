@@ -18,6 +18,7 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/remote/internal/creds"
 	"github.com/pando-go/pando/remote/internal/endpoint"
 	"github.com/pando-go/pando/remote/internal/wire"
@@ -35,6 +36,7 @@ type system interface {
 	Address() string
 	UID() uint64
 	Proto() *pa.ActorSystem
+	Memory() *proclimit.Gauge
 	DeliverWith(id string, from *pa.PID, header map[string]string, msg any)
 	DeliverAnswer(node string, id []byte, from *pa.PID, header map[string]string, msg any)
 	inlet(id string) inlet
@@ -77,6 +79,7 @@ type Remote struct {
 	succession *succession
 	relayed    *relayedWatches
 	lastWatch  atomic.Uint64 // the number of the newest watch of a local actor
+	bursts     atomic.Int64  // the bytes that all peers hold beyond their quotas
 	credentials
 	exposure *exposure // shared across Reopen, like the actors
 

@@ -22,8 +22,7 @@ const (
 	maxInFlight = 256
 	bytesPerMs  = 2 << 20
 	// maxBacklog is how many batches may wait for the lane before Ref.Send blocks, until half of them are
-	// left. Otherwise one such sender would keep the queue full, and the tells of others would become dead
-	// letters.
+	// left. Otherwise one such sender would keep the queue full, and delay the messages of all others.
 	maxBacklog = 16
 	// fragmentWindow limits the unacknowledged bytes of fragments on a connection, and thus how many can be
 	// ahead of a small message.
@@ -123,7 +122,7 @@ func (q *userQueue) push(e *wire.Outgoing, c class) error {
 }
 
 // isLoaded reports whether the queue uses a significant part of the quota of actors.
-func (q *userQueue) isLoaded() bool { return int64(q.held()[ofActors]) > q.quota.limit/32 }
+func (q *userQueue) isLoaded() bool { return int64(q.held().actors()) > q.quota.limit/32 }
 
 // held returns the quota that the queue uses.
 func (q *userQueue) held() cost {
@@ -213,7 +212,7 @@ func (q *userQueue) appendUncached(e *wire.Outgoing, c class, limit int64) error
 		return err
 	}
 	size := e.MaxSize()
-	if int64(size) > limit { // it would not fit even into an empty queue
+	if int64(size) > q.quota.limit { // it would not fit even into an empty queue
 		return fmt.Errorf("%w: %w: %d bytes with ids and headers, QueueBytes is %d", actor.ErrNotPortable, ErrTooLarge, size, q.quota.limit)
 	}
 	if !q.quota.acquire(c, limit, size) {

@@ -117,11 +117,21 @@ func (q *userQueue) takeOpen() *batch {
 		return nil
 	}
 	b := q.open[0]
-	q.open = slices.Delete(q.open, 0, 1)
+	q.open = dropFirst(q.open)
 	if len(q.open) <= maxBacklog/2 {
 		q.endBackpressure()
 	}
 	return b
+}
+
+// dropFirst removes the first element of a queue. A short one keeps its array, so that steady traffic does not
+// allocate. A long one is not copied, which would take quadratic time in a burst.
+func dropFirst[E any](list []E) []E {
+	if len(list) <= 4*maxBacklog {
+		return slices.Delete(list, 0, 1)
+	}
+	clear(list[:1])
+	return list[1:]
 }
 
 // markSent records that the next frame of the window is being sent. q.mu is held.
@@ -174,7 +184,7 @@ func (q *userQueue) handleAck(a *remotepb.Ack) error {
 	q.wakeLaneIf(wake)
 	if growing {
 		q.l.p.r.log.Warn("send queue keeps growing", "to", q.l.p.address, "lane", q.l.name(),
-			"remedy", "check the link and the peer, and use Send or Ask instead of Tell; a higher QueueBytes helps only with bursts")
+			"remedy", "check the link and the peer, and use Send or Ask instead of Tell")
 	}
 	return nil
 }

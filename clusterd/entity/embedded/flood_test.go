@@ -78,6 +78,7 @@ func testFlood(t *testing.T, tells bool) {
 		for i := range 1000 {
 			sharding.Ref(k.Node(1), rooms, fmt.Sprint(i)).Tell([]byte{1})
 		}
+		k.Node(3).System().ServiceHandle().Memory().Set(0, 32<<20) // so that the queues overflow soon
 		k.Slow(1, 3, 50*time.Millisecond)
 		k.Slow(2, 3, 50*time.Millisecond)
 		flooding, stop := context.WithCancel(k.T.Context())
@@ -89,7 +90,7 @@ func testFlood(t *testing.T, tells bool) {
 				if tells {
 					sinks[i%len(sinks)].Tell(frame)
 				} else {
-					_ = frames.Publish(k.Node(3), frame) // it fails once the node has left
+					_ = frames.Publish(k.Node(3), frame) // it fails at a full queue, and once the node has left
 				}
 				if i > 2000 {
 					time.Sleep(3 * time.Millisecond)
