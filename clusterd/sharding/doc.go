@@ -95,12 +95,11 @@
 // All functions are safe for concurrent use. The methods of a behavior, including those of [Mover],
 // run on the entity's goroutine.
 //
-// Tell never blocks. Messages that cannot be delivered yet are buffered, up to 16384 per slot and
-// 262144 per node. After 10 seconds, or 3 if no member hosts the kind, they become dead letters
-// that give the reason. Ref.Send blocks until there is space in these buffers and in the send queue
-// to the entity's node. Messages that wait for a slow entity to stop do not expire, and are limited
-// to 65536 per entity and 262144 per node. Neither do those of a mailbox that is moving, as long as
-// the link to the new node accepts some of them.
+// Tell never blocks. Messages that cannot be delivered yet are buffered. The node's memory limit bounds
+// them like a mailbox; see [actor.System]. After 10 seconds, or 3 if no member hosts the kind, they become
+// dead letters that give the reason. Ref.Send blocks while the slot buffers 16384 messages, or the send
+// queue to the entity's node lacks space. Messages that wait for a slow entity to stop do not expire.
+// Neither do those of a mailbox that is moving, as long as the link to the new node accepts some of them.
 //
 // # Guarantees
 //

@@ -1,6 +1,7 @@
 package sharding_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -220,10 +221,11 @@ func TestSlowPassivationLosesNoMessage(t *testing.T) {
 	}, sharding.PassivateAfter(time.Second))
 }
 
-func TestMessagesForHungEntitiesAreBounded(t *testing.T) {
+func TestMessagesForHungEntitiesAreBoundedByMemory(t *testing.T) {
 	longtest.OrRace(t)
 	runWorkers(t, 1, func(w *workers) {
-		const perEntity, perNode, perSlot = 64 << 10, 256 << 10, 16 << 10
+		const each = 70_000 // more than Send would queue, for one entity and in total
+		gauge := w.Node(1).System().ServiceHandle().Memory()
 		ids, m := w.idsOn(1, 5), wrapperspb.String("")
 		for _, id := range ids {
 			w.send(id, "sleep-in-Stopped", "1h")
@@ -233,16 +235,22 @@ func TestMessagesForHungEntitiesAreBounded(t *testing.T) {
 			to := w.ref(1, id)
 			to.Tell(m)
 			time.Sleep(time.Second)
-			for range perEntity + 10 {
+			for range each - 1 {
 				to.Tell(m)
 			}
-			if got, want := sharding.Stats(w.Node(1)).Waiting, min((i+1)*perEntity, perNode+perSlot); got != want {
+			if got, want := sharding.Stats(w.Node(1)).Waiting, (i+1)*each; got != want {
 				w.T.Fatalf("%d messages wait for %d entities, want %d", got, i+1, want)
 			}
-			if _, err := actor.Ask[*number](w.T.Context(), to.With(m).Within(time.Second)); !errors.Is(err, sharding.ErrFull) {
-				w.T.Errorf("Ask() = %v, want %v", err, sharding.ErrFull)
+			ctx, cancel := context.WithTimeout(w.T.Context(), 100*time.Millisecond)
+			if err := to.Send(ctx, m); !errors.Is(err, context.DeadlineExceeded) {
+				w.T.Errorf("Send() = %v, want the context's error", err)
 			}
-			if i < perNode/perEntity && w.size(neighbor(id)) != 0 {
+			cancel()
+			gauge.Set(80, 100)
+			if _, err := actor.Ask[*number](w.T.Context(), to.With(m).Within(time.Second)); !errors.Is(err, sharding.ErrFull) {
+				w.T.Errorf("near the memory limit: Ask() = %v, want %v", err, sharding.ErrFull)
+			}
+			if gauge.Set(0, 100); w.size(neighbor(id)) != 0 {
 				w.T.Error("another entity of the slot does not reply")
 			}
 		}

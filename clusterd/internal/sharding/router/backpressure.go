@@ -86,7 +86,7 @@ func (r *Router) Backlogged() bool {
 var _ actor.Sender = (*Router)(nil)
 
 // SendWait implements actor.Sender. It waits for room in the slot's buffer and in the send queue. When ctx
-// ends it tries once more with the whole queue, so it fails only if a Tell would be dropped.
+// ends it tries once more with the whole queue, so the link makes it fail only if a Tell would be dropped.
 func (r *Router) SendWait(ctx context.Context, pid *pa.PID, msg any) error {
 	t, ok := target{}.withName(pid.Id)
 	if !ok {
@@ -121,7 +121,7 @@ func (r *Router) retryable(k key, err error, waited time.Duration) bool {
 	return errors.Is(err, actor.ErrMailboxFull) || errors.Is(err, actor.ErrNodeRemoved) && waited < limit
 }
 
-// tryRoute is route with an error in place of a dead letter.
+// tryRoute is route for a sender that can wait. It returns an error in place of a dead letter.
 func (r *Router) tryRoute(k key, id string, t target, msg any) error {
 	switch rt, delivered := r.deliverOrLocate(k, id, t, msg); {
 	case delivered:
@@ -130,5 +130,7 @@ func (r *Router) tryRoute(k key, id string, t target, msg any) error {
 		defer rt.endSend(k)
 		return r.tryForward(r.owner(k), rt, t, msg)
 	}
-	return r.tryEnqueue(k, id, r.newBuffered(k, t, msg))
+	h := r.newBuffered(k, t, msg)
+	h.mayWait = true
+	return r.tryEnqueue(k, id, h)
 }

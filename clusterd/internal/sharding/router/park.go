@@ -7,7 +7,8 @@ import (
 
 // Buffered messages expire, since their home may never be ready. Those that only wait for an entity
 // to stop are parked instead: they wait as long as they would have in its mailbox. They have limits
-// of their own, so that a hung entity does not fill the buffer that other entities need.
+// of their own, so that a hung entity does not fill the buffer that other entities need. Those apply to the same
+// messages as maxBufferedPerSlot.
 
 const (
 	maxParkedPerEntity = 64 << 10
@@ -30,11 +31,11 @@ func (q *queue) awaitsStop() bool {
 	return q.state == stopping || q.slot.state == closing && q.slot.movedState == nil || q.awaitsDetached()
 }
 
-// parkIfSlow begins to park the messages of a queue that has awaited a stop for a while. Beyond the
-// node's limit they stay buffered. Callers hold the lock.
+// parkIfSlow begins to park the messages of a queue that has awaited a stop for a while. Callers hold
+// the lock.
 func (r *Router) parkIfSlow(q *queue, now time.Time) {
 	waited := func(list []bufferedMessage) bool { return len(list) > 0 && now.Sub(list[0].arrivedAt) >= sweepInterval }
-	if q.parked == nil && q.awaitsStop() && (waited(q.inbound) || waited(q.local)) && r.Parked.Load() < maxParkedPerNode {
+	if q.parked == nil && q.awaitsStop() && (waited(q.inbound) || waited(q.local)) {
 		q.parked = new(parkedMessages)
 	}
 }

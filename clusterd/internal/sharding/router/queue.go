@@ -11,12 +11,15 @@ import (
 	"github.com/pando-go/pando/clusterd/internal/sharding/shedding"
 )
 
+// Like mailboxes, the buffers are bounded by memory. These limits make Ref.Send wait, and apply to other new messages
+// only while the node is near its memory limit.
 const (
 	maxBufferedPerSlot = 16 << 10                   // messages that wait in one slot
 	maxBufferedPerNode = 256 << 10                  // messages that wait on this node
 	maxBufferedInMoves = maxBufferedPerNode / 4 * 3 // up to this total, a moving slot has no limit of its own
-	sweepInterval      = 250 * time.Millisecond
 )
+
+const sweepInterval = 250 * time.Millisecond
 
 // queue holds this node's state for one entity: its actor, if it runs here, and the messages that wait to
 // be delivered or forwarded.
@@ -56,6 +59,7 @@ type bufferedMessage struct {
 	arrivedAt time.Time
 	number    uint32 // its place among those that a durable shard has returned
 	requeued  bool   // a home has given it back
+	mayWait   bool   // its sender retries while the buffers are full
 	isTell    bool   // takeAsks has already found that it is not an ask
 }
 
@@ -212,10 +216,11 @@ func (r *Router) noteMoving(q *queue, now time.Time) {
 	}
 }
 
-// isBufferFull reports whether a slot or the node buffers too many messages. Callers hold the lock.
+// isBufferFull reports whether a slot or the node buffers too many messages. A slot that buffers none is never full,
+// so that a burst to one entity does not keep the others from starting. Callers hold the lock.
 func (r *Router) isBufferFull(s *slot) bool {
-	total := r.Waiting.Load() - r.requeued.Load()
-	return total >= maxBufferedPerNode || s.buffered-s.requeued >= maxBufferedPerSlot && (s.movingAt.IsZero() || total >= maxBufferedInMoves)
+	own, total := s.buffered-s.requeued, r.Waiting.Load()-r.requeued.Load()
+	return own > 0 && total >= maxBufferedPerNode || own >= maxBufferedPerSlot && (s.movingAt.IsZero() || total >= maxBufferedInMoves)
 }
 
 // checkBuffer returns an error if a message may not be buffered in a queue. Callers hold the lock.
@@ -227,12 +232,14 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 	if !h.requeued && s.homeIsFull(h.to, h.msg) {
 		return ErrFull
 	}
+	lacksMemory := r.memory.Full() && !h.to.isMoved()
+	limited := h.mayWait || lacksMemory
 	switch {
 	case s.kind != groupPrefix && h.to.hops > 0 && r.tokens.isRemoved():
 		return ErrStopped // the next incarnation would forward it after the sender's later messages
 	case s.kind != groupPrefix && h.to.hops > 0 && r.tokens.drained.Load() && !r.hasOtherHome(s):
 		return ErrNobody
-	case r.isBufferFull(s):
+	case limited && r.isBufferFull(s):
 		return ErrFull
 	case isControl(h.msg):
 	case s.isStrayWake(h.msg):
@@ -241,9 +248,9 @@ func (r *Router) checkBuffer(o owner, q *queue, h bufferedMessage) error {
 		return ErrFull
 	case q.isBounded() && s.host.exceedsMaxQueue(q.length(), h.to, h.msg):
 		return errMaxQueue
-	case r.lacksParkingRoom(q):
+	case limited && r.lacksParkingRoom(q):
 		return ErrFull
-	case r.memory.Full() && !h.to.isMoved():
+	case lacksMemory:
 		return r.checkMemory(q)
 	}
 	return nil
