@@ -137,8 +137,13 @@ func (es *entities) bind(e *entitySubscriber, s subscription, b *binding, former
 	if b.adapter == nil {
 		name += "/" + o.to.Id + "/"
 	}
-	if former == nil && b.adapter == nil && s.group == "" {
-		if former = es.orphanOf(o); former != nil {
+	if former == nil && s.group == "" {
+		if o.predecessor = es.handOvers.abandoned[o.receiver()]; o.predecessor != nil {
+			former = o.predecessor.self
+		} else if b.adapter == nil {
+			former = es.orphanOf(o)
+		}
+		if former != nil {
 			es.marks.issue(&o.from) // applies if that outlet has just closed
 		}
 	}

@@ -43,10 +43,15 @@ type handOvers struct {
 	releases   atomic.Int64                 // those in progress
 
 	publishers, members, delivery rounds
+
+	// abandoned has the outlets that have closed during their takeover, until that ends. The former outlet still
+	// passes on broadcasts meanwhile. It is guarded by subscribeMu.
+	abandoned map[receiver]*outlet
 }
 
 func (h *mediator) initHandOvers() {
 	h.handOvers.publishing.Store(new(atomic.Int64))
+	h.handOvers.abandoned = map[receiver]*outlet{}
 	h.handOvers.publishers.run = h.awaitPublishers
 	h.handOvers.members.run = h.flushMembers
 	h.handOvers.delivery.run = func() { _ = barrier.Wait(h.ctx, h.sys) } // the hand-over continues anyway
@@ -67,12 +72,17 @@ func (h *mediator) peers() (list []member.Node) {
 
 // takeOver runs steps 1 and 4. If the former outlet is gone, the held broadcasts may have passed through it.
 func (h *mediator) takeOver(o *outlet, former *pa.PID) {
-	defer close(o.ready)
-	from := mark(o.from.Load()) // zero unless the former outlet is an orphan
-	h.confirm(o.key(), degradedWait)
-	request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(former.Address, releaseID)).With([]byte(former.Id))
-	reply, _ := actor.Ask[[]byte](h.ctx, request.Within(releaseTimeout)) // an error leaves no mark
-	from = max(from, parseMark(string(reply)))
+	defer h.endTakeOver(o)
+	from := mark(o.from.Load()) // zero if the subscription has moved with its receiver
+	if o.predecessor != nil {
+		<-o.predecessor.ready
+		from = max(from, mark(o.predecessor.from.Load()))
+	} else {
+		h.confirm(o.key(), degradedWait)
+		request := actor.RefOf[actor.ProtocolBytes](h.sys, pa.NewPID(former.Address, releaseID)).With([]byte(former.Id))
+		reply, _ := actor.Ask[[]byte](h.ctx, request.Within(releaseTimeout)) // an error leaves no mark
+		from = max(from, parseMark(string(reply)))
+	}
 	if from == 0 {
 		o.missed.Store(true)
 		if o.endsIfMissed {
@@ -86,6 +96,16 @@ func (h *mediator) takeOver(o *outlet, former *pa.PID) {
 		o.setRow(from.String()) // for members that have missed the closing row
 		o.passHeld()
 	}
+}
+
+func (h *mediator) endTakeOver(o *outlet) {
+	h.subscribeMu.Lock()
+	defer h.subscribeMu.Unlock()
+	if h.handOvers.abandoned[o.receiver()] == o {
+		delete(h.handOvers.abandoned, o.receiver())
+	}
+	o.predecessor = nil
+	close(o.ready)
 }
 
 func (h *mediator) receiveHandOver(to *pa.PID, msg any) {

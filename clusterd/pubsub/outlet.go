@@ -34,6 +34,7 @@ type outlet struct {
 	from, until atomic.Int64  // marks; until is 0 unless the outlet is closing
 	ready       chan struct{} // closed once it has taken over
 	missed      atomic.Bool   // the takeover has failed
+	predecessor *outlet       // if not nil, it shares the takeover of this closed outlet; owned by the takeover
 
 	endsIfMissed bool // its receiver may still get publications from the former outlet then
 
@@ -100,10 +101,23 @@ func (o *outlet) close() {
 		return
 	}
 	o.closed = true
+	if o.holds.Load() {
+		o.mediator.handOvers.abandoned[o.receiver()] = o
+	}
 	row := o.row("")
 	row.Deleted = true
 	_ = o.mediator.write(row) // it fails only if the node has stopped
 	o.mediator.sys.Proto().ProcessRegistry.Remove(o.self)
+}
+
+// receiver is what a subscription has in common with the one that replaces it.
+type receiver struct {
+	id, topic string
+	adapted   bool
+}
+
+func (o *outlet) receiver() receiver {
+	return receiver{o.to.Id, o.topic, o.binding.Load().adapter != nil}
 }
 
 // outletAt returns the open outlet with an id on this node, or nil.

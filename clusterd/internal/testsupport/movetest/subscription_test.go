@@ -213,6 +213,69 @@ func TestSubscriptionEndsWithItsEntity(t *testing.T) {
 	}
 }
 
+// TestNewSubscriptionDuringAHandOverGetsNothingTwice: the former node still passes on publications for the
+// subscription that has ended.
+func TestNewSubscriptionDuringAHandOverGetsNothingTwice(t *testing.T) {
+	for name, c := range map[string]struct {
+		subscribe func(*actor.Context[note]) error
+		publish   func(*clusterd.Node, int) error
+		ops       []string
+	}{
+		"it unsubscribes":           {subscribeSelf(quotes), publishQuote(quotes), []string{"unsubscribe", "subscribe"}},
+		"it unsubscribes twice":     {subscribeSelf(quotes), publishQuote(quotes), []string{"unsubscribe", "subscribe", "unsubscribe", "subscribe"}},
+		"it stops":                  {subscribeSelf(quotes), publishQuote(quotes), []string{"stop", "start"}},
+		"it stops, with an adapter": {subscribeAdapter, rawQuotes.Publish, []string{"stop", "start"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var twice, last atomic.Int64
+			kind := actor.NewKind("reader", func(string) actor.Behavior[note] {
+				return &resubscriber{quoteReader: quoteReader{inStarted: c.subscribe}, read: func(n int64) {
+					if n <= last.Load() {
+						twice.Add(1)
+					} else {
+						last.Store(n)
+					}
+				}}
+			})
+			run(t, hosting(kind), func(k *clustertest.Kit) {
+				ids := idsOn(k, kind, 3, 1)
+				k.Slow(1, 2, time.Millisecond)
+				k.Slow(1, 3, 3*time.Millisecond)
+				k.Slow(2, 3, 2*time.Millisecond)
+				tellReaders(k, kind, ids, "start")
+				time.Sleep(time.Second)
+				for _, op := range append([]string{"pause"}, c.ops...) {
+					tellReaders(k, kind, ids, op)
+				}
+				from := k.Node(1)
+				sent := sendDuring(k, func(i int) error { return c.publish(from, i) }, func() { byLeave(k, kind, ids) })
+				if twice.Load() > 0 || last.Load() != int64(sent) {
+					k.T.Errorf("%d publications came twice or late, and the last was %d of %d", twice.Load(), last.Load(), sent)
+				}
+				wantSubscriptions(k, 1)
+			})
+		})
+	}
+}
+
+// resubscriber reports its quotes to the test, because its state ends when it stops.
+type resubscriber struct {
+	quoteReader
+	read func(int64)
+}
+
+func (b *resubscriber) Receive(c *actor.Context[note], m note) error {
+	switch m.Op {
+	case "pause": // so that the next messages move with the entity
+		time.Sleep(900 * time.Millisecond)
+	case "subscribe":
+		return b.inStarted(c)
+	case "quote":
+		b.read(int64(m.N))
+	}
+	return b.quoteReader.Receive(c, m)
+}
+
 func TestSubscriptionEndsWithTheState(t *testing.T) {
 	kind := actor.NewKind("reader", func(string) actor.Behavior[note] { return &quoteReader{inHandler: subscribeSelf(quotes)} })
 	restart := sharding.WithSupervisor(actor.SupervisorFunc(func(actor.Fault) actor.Decision { return actor.Restart(0) }))
