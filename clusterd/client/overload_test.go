@@ -152,21 +152,21 @@ func TestGatewayBoundsItsBacklog(t *testing.T) {
 		o := &overload{Kit: k, client: connect(k, "", 1)}
 		defer o.client.Close()
 		o.subscribe()
-		large := wrapperspb.String(strings.Repeat(" ", 1<<20))
+		large := wrapperspb.String(strings.Repeat(" ", 64<<10)) // Publish itself would encode a much larger one
 		publish := func(n int) {
 			for range n {
 				must(k, news.Publish(k.Node(1), large))
 				time.Sleep(10 * time.Millisecond)
 			}
 		}
-		publish(30)
+		publish(270)
 		if got := k.Node(1).System().DeadLetters().MailboxFull; got != 13 {
-			k.T.Errorf("got %d dead letters, want 13: one message is being encoded, and 16 wait", got)
+			k.T.Errorf("got %d dead letters, want 13: one message is being encoded, and 256 wait", got)
 		}
 		close(codec.release)
 		time.Sleep(time.Second)
-		if publish(20); o.handled.Load() != 37 {
-			k.T.Errorf("%d messages arrived, want those 17 and all 20 later ones", o.handled.Load())
+		if publish(20); o.handled.Load() != 277 {
+			k.T.Errorf("%d messages arrived, want those 257 and all 20 later ones", o.handled.Load())
 		}
 	})
 }

@@ -20,7 +20,7 @@ import (
 
 const (
 	// maxQueuedBytes bounds all queues of a node together. A queue may hold as much as is still free,
-	// so one topic gets half, which is eight full send queues, and leaves room for the others.
+	// so one topic gets half, and leaves room for the others.
 	maxQueuedBytes = 256 << 20
 	deliveryBytes  = 64 // the size of a delivery without its message
 

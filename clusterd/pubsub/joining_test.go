@@ -1,11 +1,14 @@
 package pubsub_test
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/client"
 	"github.com/pando-go/pando/clusterd/clustertest"
@@ -110,22 +113,24 @@ func TestPublishThroughJoiningGateway(t *testing.T) {
 
 // TestUnsentPublicationsAreDeadLetters uses a node that never finds its cluster.
 func TestUnsentPublicationsAreDeadLetters(t *testing.T) {
-	const limit, excess = 1 << 14, 5
 	clustertest.Run(t, 0, func(i int) clusterd.Config {
 		cfg := hosts(i)
 		cfg.Seeds = []string{"n2:1"}
 		return cfg
 	}, func(k *clustertest.Kit) {
 		n := k.Node(k.Begin())
-		for range limit + excess {
-			publish(k, 1, "word")
+		n.System().ServiceHandle().Memory().Set(0, 80<<20)
+		const fitting = 10 // an eighth of the limit
+		large := wrapperspb.String(strings.Repeat("x", 1<<20))
+		for range fitting {
+			must(k, news.Publish(n, large))
 		}
-		if got := n.System().DeadLetters().Other; got != excess {
-			k.T.Errorf("got %d dead letters, want %d", got, excess)
+		if err := news.Publish(n, large); !errors.Is(err, actor.ErrMailboxFull) || n.System().DeadLetters().MailboxFull != 1 {
+			k.T.Errorf("got %v and %+v, want ErrMailboxFull and a dead letter", err, n.System().DeadLetters())
 		}
 		must(k, n.Close())
-		if got := n.System().DeadLetters().Other; got != limit+excess {
-			k.T.Errorf("got %d dead letters after Close, want %d", got, limit+excess)
+		if got := n.System().DeadLetters().Other; got != fitting {
+			k.T.Errorf("got %d dead letters after Close, want %d", got, fitting)
 		}
 	})
 }

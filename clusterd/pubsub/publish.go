@@ -1,6 +1,8 @@
 package pubsub
 
 import (
+	"cmp"
+	"errors"
 	"math/rand/v2"
 	"net/url"
 	"strings"
@@ -18,15 +20,18 @@ func (h *mediator) Relay(name string, msg any) error {
 	if err := topicname.Check(name, ""); err != nil {
 		return err
 	}
-	h.publish(name, topics.Relayed(h.sys, msg), h.fanOut.post)
-	return nil
+	if err := h.publish(name, topics.Relayed(h.sys, msg), h.fanOut.post); errors.Is(err, actor.ErrNotPortable) {
+		return err
+	}
+	return nil // a full queue has made its own dead letter
 }
 
 // dispatch starts a delivery on this node. It is [fanOut.submit] or [fanOut.post].
 type dispatch func(topic string, d delivery)
 
-// publish sends a message to the subscribers that get every one, and to one member of each group.
-func (h *mediator) publish(name string, m any, local dispatch) {
+// publish sends a message to the subscribers that get every one, and to one member of each group. Its errors
+// are those of [Topic.Publish].
+func (h *mediator) publish(name string, m any, local dispatch) (err error) {
 	running := h.handOvers.publishing.Load()
 	running.Add(1)
 	defer running.Add(-1)
@@ -36,17 +41,21 @@ func (h *mediator) publish(name string, m any, local dispatch) {
 	if joining {
 		p.at = time.Now() // before a subscriber can have it
 	}
+	if !joining && len(all.nodes) > 0 {
+		err = h.broadcast(all.nodes, m)
+	} else if joining || mayBeTooLarge(m) {
+		err = h.checkMessage(m)
+	}
+	if errors.Is(err, actor.ErrNotPortable) {
+		return err
+	}
 	if len(all.local) > 0 {
 		local(name, delivery{message: m, mark: all.mark})
 	}
 	if joining {
-		h.publishJoining(p, groups, local)
-		return
+		return h.publishJoining(p, groups, local)
 	}
-	for _, node := range all.nodes {
-		h.sys.Proto().Root.Send(node, m)
-	}
-	h.sendToGroups(groups, name, m, local)
+	return cmp.Or(err, h.sendToGroups(groups, name, m, local))
 }
 
 // targets returns the recipients of every message of a topic, and the names of its groups.
@@ -71,18 +80,19 @@ func (h *mediator) targets(name string) (all recipients, groups []string) {
 }
 
 // sendToGroups sends a message to one member of each group.
-func (h *mediator) sendToGroups(groups []string, name string, m any, local dispatch) {
+func (h *mediator) sendToGroups(groups []string, name string, m any, local dispatch) (err error) {
 	if len(groups) == 0 {
-		return
+		return nil
 	}
 	staying := h.staying()
 	for _, group := range groups {
 		if to := h.pickPreferring("0", group, name, staying); isMediator(to) {
-			h.sys.Proto().Root.Send(to, m)
+			err = cmp.Or(err, h.send(to, m))
 		} else {
 			local(name, delivery{message: m, group: group, mayForward: true})
 		}
 	}
+	return err
 }
 
 func isMediator(pid *pa.PID) bool { return strings.HasPrefix(pid.GetId(), prefix) }

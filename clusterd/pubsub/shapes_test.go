@@ -112,7 +112,10 @@ func (s *shape) flood(from, to int) {
 	first, padding := len(s.sent), strings.Repeat(" ", 16<<10)
 	for n := range 2 * queueBytes / len(padding) {
 		topic := n / 100 % len(topics)
-		must(s.Kit, topics[topic].Publish(s.Node(from), wrapperspb.String(s.message(from, topic, false).Value+padding)))
+		err := topics[topic].Publish(s.Node(from), wrapperspb.String(s.message(from, topic, false).Value+padding))
+		if !errors.Is(err, actor.ErrMailboxFull) {
+			must(s.Kit, err)
+		}
 	}
 	time.Sleep(100 * time.Millisecond)
 	s.T.Logf("its dead letters: %+v", s.Node(from).System().DeadLetters())

@@ -138,13 +138,16 @@ func (t Topic[M]) Unsubscribe(n *clusterd.Node, who actor.Ref[M]) error {
 	return nil
 }
 
-// Publish sends a message to the subscribers on all nodes. It returns actor.ErrNotPortable if the message's type
-// cannot travel, or a JSON topic cannot encode it. A message that is too large to send becomes a dead letter on
-// this node.
+// Publish sends a message to the subscribers on all nodes. It returns actor.ErrNotPortable if the message cannot
+// be encoded, or exceeds remote.Config.MaxMessage. A message of the wrong type or size is refused on a single node
+// too, and reaches no subscriber.
 //
-// A joining node delivers to its own subscribers immediately, and buffers up to 16,384 messages until
-// it knows those of the other nodes. It then sends them in order. Further messages become dead letters,
-// as does the buffer if the node stops first. The same applies to the clients of a joining gateway.
+// It returns actor.ErrMailboxFull if the queue to a node is full; see remote.Config.QueueBytes. The subscribers
+// on the other nodes still receive the message, so a retry would reach them twice.
+//
+// A joining node delivers to its own subscribers immediately, and buffers messages until it knows those of the
+// other nodes. It then sends them in order. That buffer is full at an eighth of the memory limit, and becomes
+// dead letters if the node stops first. The same applies to the clients of a joining gateway.
 // If a client has subscribed on that node, a subscriber that moves before any member knows the node may
 // miss the buffered messages.
 func (t Topic[M]) Publish(n *clusterd.Node, m M) error { return t.publish(n, m, nil) }
@@ -171,9 +174,11 @@ func (t Topic[M]) publish(n *clusterd.Node, m M, header map[string]string) error
 	case <-n.Done():
 		return clusterd.ErrStopped
 	default:
-		h.publish(t.name, topics.Wrap(msg, header), h.fanOut.submit)
-		return nil
 	}
+	if err := h.publish(t.name, topics.Wrap(msg, header), h.fanOut.submit); err != nil {
+		return fmt.Errorf("pubsub: publish to %.80q: %w", t.name, err)
+	}
+	return nil
 }
 
 // Member is a subscriber.

@@ -9,6 +9,8 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -59,6 +61,9 @@ func (b *counter) Receive(c *actor.Context[string], m string) error {
 	switch {
 	case m == "get":
 		c.Reply(b.State)
+		return nil
+	case m == "page":
+		c.Reply(strings.Repeat("x", 200<<10))
 		return nil
 	case m == "stop":
 		c.Stop()
@@ -123,6 +128,47 @@ func routes(node *clusterd.Node) http.Handler {
 	})
 	handle("publish", func(_ context.Context, _ string, n int) (int, error) {
 		return n, images.Publish(node, strings.Repeat("x", n))
+	})
+	// receiver returns the subscriber of images for the ID "actor", and otherwise an entity.
+	receiver := func(id string) actor.Ref[string] {
+		if id != "actor" {
+			return ref(id)
+		}
+		for m := range images.Members(node) {
+			return m.Ref
+		}
+		return actor.Ref[string]{}
+	}
+	handle("count", func(ctx context.Context, id string, _ int) (int, error) {
+		return actor.Ask[int](ctx, receiver(id).With("get"))
+	})
+	for name, size := range map[string]int{"burst-small": 200, "burst-large": 10 << 10} {
+		handle(name, func(_ context.Context, id string, n int) (int, error) {
+			to, m := receiver(id), strings.Repeat("x", size)
+			for range n {
+				to.Tell(m)
+			}
+			return n, nil
+		})
+	}
+	handle("burst-publish", func(_ context.Context, _ string, n int) (published int, err error) {
+		for m := strings.Repeat("x", 10<<10); published < n && err == nil; published++ {
+			err = images.Publish(node, m)
+		}
+		return published, err
+	})
+	handle("burst-ask", func(ctx context.Context, id string, n int) (int, error) {
+		var asks sync.WaitGroup
+		var replies atomic.Int64
+		for range n {
+			asks.Go(func() {
+				if _, err := actor.Ask[string](ctx, receiver(id).With("page").Within(time.Minute)); err == nil {
+					replies.Add(1)
+				}
+			})
+		}
+		asks.Wait()
+		return int(replies.Load()), nil
 	})
 	handle("start", func(ctx context.Context, prefix string, n int) (started int, _ error) {
 		each(prefix, n, func(id string) {
