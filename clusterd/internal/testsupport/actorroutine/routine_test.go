@@ -74,6 +74,9 @@ var operations = []operation{
 func TestRoutine(t *testing.T) {
 	for i := range cmp.Or(*seeds, longtest.Pick[uint64](2, 12)) {
 		t.Run(fmt.Sprint("seed=", *first+i), func(t *testing.T) {
+			if i > 0 && *seeds == 0 {
+				longtest.OrRace(t)
+			}
 			r := newRoutine(*first + i)
 			clustertest.Run(t, 0, r.configure, func(k *clustertest.Kit) {
 				defer r.close()

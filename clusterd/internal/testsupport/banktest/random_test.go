@@ -45,10 +45,15 @@ func nodeLogger(output io.Writer) *slog.Logger {
 	return slog.New(slog.DiscardHandler)
 }
 
-// forSeeds runs a subtest for each seed.
+// forSeeds runs a subtest for each seed. The default run plays only the first.
 func forSeeds(t *testing.T, defaultCount uint64, test func(t *testing.T, seed uint64)) {
 	for i := range cmp.Or(*seeds, defaultCount) {
-		t.Run(fmt.Sprint("seed=", *first+i), func(t *testing.T) { test(t, *first+i) })
+		t.Run(fmt.Sprint("seed=", *first+i), func(t *testing.T) {
+			if i > 0 && *seeds == 0 {
+				longtest.OrRace(t)
+			}
+			test(t, *first+i)
+		})
 	}
 }
 
