@@ -144,52 +144,10 @@ func TestUnstartedWriteReturnsOverloaded(t *testing.T) {
 	}
 }
 
-// TestPartialRangeDeleteReturnsWriteTimeout: a deletion that has removed some rows ends with WriteTimeout, whatever
-// keeps it from the others. Clients take the other errors to mean that nothing was written.
-func TestPartialRangeDeleteReturnsWriteTimeout(t *testing.T) {
-	runScenario(t, 1, func(k *kit) {
-		v, sound := k.connect(1), k.servers[1].store
-		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, k text, PRIMARY KEY (p, k))", "created")
-		unavailable := &native.Error{Code: native.CodeUnavailable}
-		for _, c := range []struct {
-			name  string
-			early int // rows before the one that stays
-			store store
-			want  string
-		}{
-			{"a later write is not begun", deleteBatchSize, busyStore{sound}, "error 1100"},
-			{"a later read is late", deleteBatchSize, failingStore{sound, &native.Error{Code: native.CodeReadTimeout}, nil}, "error 1100"},
-			{"a later read lacks copies", deleteBatchSize, failingStore{sound, unavailable, nil}, "error 1100"},
-			{"a later write lacks copies", deleteBatchSize, failingStore{sound, nil, unavailable}, "error 1100"},
-			{"a write of the first page lacks copies", 1, failingStore{sound, nil, unavailable}, "error 1100"},
-			{"the only write lacks copies", 0, failingStore{sound, nil, unavailable}, "error 1000"},
-		} {
-			rows := strings.Builder{}
-			for i := range c.early {
-				fmt.Fprintf(&rows, "INSERT INTO shop.t (p, k) VALUES (1, 'early%d');", i)
-			}
-			expectAnswers(v, "BEGIN BATCH "+rows.String()+"INSERT INTO shop.t (p, k) VALUES (1, 'late'); APPLY BATCH", "void")
-			k.servers[1].store = noRangeTombstones{c.store}
-			if got := v.cql("DELETE FROM shop.t WHERE p = 1"); !strings.HasPrefix(got, c.want) {
-				t.Errorf("%s: got %s, want %s", c.name, got, c.want)
-			}
-			k.servers[1].store = sound
-			expectAnswers(v, "SELECT k FROM shop.t WHERE p = 1", "late")
-		}
-	})
-}
-
-// failingStore cannot read beyond the first page of a partition, nor write keys with the word late.
+// failingStore cannot write keys with the word late.
 type failingStore struct {
 	store
-	read, written error
-}
-
-func (s failingStore) rows(ctx context.Context, t *table, in rowRange, limit int, l native.Level) ([]storedRow, bool, error) {
-	if in.from != "" && s.read != nil {
-		return nil, false, s.read
-	}
-	return s.store.rows(ctx, t, in, limit, l)
+	written error
 }
 
 func (s failingStore) write(ctx context.Context, m mutation, l native.Level) error {

@@ -1,14 +1,10 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/pando-go/pando/clusterd/ring"
-	"github.com/pando-go/pando/examples/cql/internal/native"
 )
 
 // fillPartition makes the table shop.t, with two value columns and n rows of timestamp 1 in partition 1.
@@ -22,39 +18,31 @@ func fillPartition(v *testClient, n int) {
 		"BEGIN BATCH USING TIMESTAMP 1 "+rows.String()+" APPLY BATCH", "void")
 }
 
-// slowWrites has time for one round of writes in a request.
-type slowWrites struct{ store }
-
-func (s slowWrites) write(ctx context.Context, m mutation, l native.Level) error {
-	time.Sleep(requestTimeout * 2 / 3)
-	return s.store.write(ctx, m, l)
-}
-
-// noRangeTombstones refuses range deletions, as a partition with too many range tombstones does.
-type noRangeTombstones struct{ store }
-
-func (s noRangeTombstones) write(ctx context.Context, m mutation, l native.Level) error {
-	if len(m.Deletions) > 0 {
-		return ring.ErrTooLarge
-	}
-	return s.store.write(ctx, m, l)
-}
-
-// TestRepeatedRangeDeletionEnds: a deletion with a timestamp goes on where it has timed out.
-func TestRepeatedRangeDeletionEnds(t *testing.T) {
+// TestRangeDeletionWithoutRoomIsRefused: deleting its rows one by one would not shadow older writes to other rows.
+func TestRangeDeletionWithoutRoomIsRefused(t *testing.T) {
 	runScenario(t, 1, func(k *kit) {
 		v := k.connect(1)
-		fillPartition(v, deleteBatchSize+10)
-		k.servers[1].store = noRangeTombstones{slowWrites{k.servers[1].store}}
-		const remove, count = "DELETE FROM shop.t USING TIMESTAMP 5 WHERE p = 1", "SELECT COUNT(*) FROM shop.t"
-		if got := v.cql(remove); !strings.HasPrefix(got, "error 1100") {
-			t.Errorf("got %s, want WriteTimeout", got)
+		const count = "SELECT COUNT(*) FROM shop.t"
+		expectAnswers(v, keyspace, "created", "CREATE TABLE shop.t (p int, c text, PRIMARY KEY (p, c))", "created",
+			"INSERT INTO shop.t (p, c) VALUES (1, 'x') USING TIMESTAMP 1", "void")
+		remove := func(using, prefix string) string {
+			padding := strings.Repeat("0", 1000)
+			return fmt.Sprintf("DELETE FROM shop.t %s WHERE p = 1 AND c > '%s%s' AND c < '%[2]sz%[3]s'", using, prefix, padding)
 		}
-		const rowByRow = "warning: the partition has too many range tombstones: the range was deleted row by row, so concurrent writes to it may remain\nvoid"
-		expectAnswers(v, remove, rowByRow, count, "0",
-			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 6", "void", count, "1",
-			"DELETE FROM shop.t USING TIMESTAMP 9 WHERE p = 1 AND c < 3", rowByRow,
-			"INSERT INTO shop.t (p, c) VALUES (1, 0) USING TIMESTAMP 7", "void", count, "0")
+		for i := 0; v.cql(remove("USING TIMESTAMP 5", fmt.Sprintf("a%03d", i))) == "void"; i++ {
+			if i == 999 {
+				t.Fatal("the partition has no limit")
+			}
+		}
+		for _, text := range []string{
+			remove("USING TIMESTAMP 9", "w000"), remove("", "w000"), "BEGIN BATCH " + remove("", "w000") + "; APPLY BATCH",
+		} {
+			if got := v.cql(text); !strings.HasPrefix(got, "error 2200") || !strings.Contains(got, "range tombstones") {
+				t.Errorf("%.60s: got %s, want Invalid with the reason", text, got)
+			}
+		}
+		expectAnswers(v, count, "1", "DELETE FROM shop.t USING TIMESTAMP 9 WHERE p = 1", "void",
+			"INSERT INTO shop.t (p, c) VALUES (1, 'y') USING TIMESTAMP 7", "void", count, "0")
 	})
 }
 

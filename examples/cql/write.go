@@ -3,7 +3,6 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"math"
 	"slices"
 	"time"
@@ -309,43 +308,5 @@ func (ch *change) run(ctx context.Context, s *server, r *request) (native.Respon
 	if err != nil {
 		return nil, err
 	}
-	err = s.store.write(ctx, m, r.Level)
-	if ch.deletesRange() && errors.Is(err, ring.ErrTooLarge) {
-		r.warn("the partition has too many range tombstones: the range was deleted row by row, so concurrent writes to it may remain")
-		err = s.deleteRowByRow(ctx, m, r.Level)
-	}
-	return native.Void{}, err
-}
-
-// deleteBatchSize is how many rows are read at a time in order to delete them.
-const deleteBatchSize = 256
-
-// deleteRowByRow executes a range deletion for which no range tombstone can be written.
-func (s *server) deleteRowByRow(ctx context.Context, m mutation, level native.Level) error {
-	d, readLevel := m.Deletions[0], level
-	if level == native.Any {
-		readLevel = native.One
-	}
-	in, tombstone := rowRange{partition: m.Partition, from: d.From, to: d.To}, &wide.Row{Deleted: &d.Written, KeepUntil: d.KeepUntil}
-	for first := true; ; first = false {
-		rows, more, err := s.store.rows(ctx, m.table, in, deleteBatchSize, readLevel)
-		if err != nil && !first {
-			return partialWriteError(level, err)
-		} else if err != nil {
-			return err
-		}
-		var all []mutation
-		for _, at := range rows {
-			if d.KeepUntil != 0 && at.row.Deleted != nil && at.row.GetDeleted() >= d.Written {
-				continue // else each retry would time out on the same rows
-			}
-			all = append(all, rowMutation(m.table, at.primaryKey, tombstone))
-		}
-		if _, err := s.writeAll(ctx, all, level); !first && !mayHaveApplied(err) {
-			return partialWriteError(level, err)
-		} else if err != nil || !more {
-			return err
-		}
-		in.from = rows[len(rows)-1].key + "\x00"
-	}
+	return native.Void{}, s.store.write(ctx, m, r.Level)
 }
