@@ -1,4 +1,4 @@
-// Package postgres is the backend of package entity that stores entities in PostgreSQL 13 or later.
+// Package postgres is the backend of package entity that stores entities in PostgreSQL 15 or later.
 // Nodes need no disk and no stable name, data may be larger than memory, and SQL can read the states.
 //
 // Most programs use it through [github.com/pando-go/pando/clusterd/app], which selects it when it has a

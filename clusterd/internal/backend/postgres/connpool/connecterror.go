@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -69,15 +70,19 @@ var refusals = map[string]string{
 	"22023": "a parameter in the URL has an invalid value",
 	"53300": "the server has too many connections",
 	"57P03": "the server is starting or stopping",
-	"08P01": "a connection pooler may not know the user, the database or a parameter, or the password is wrong",
+	"08P01": "a connection pooler may not know the user, the database or a parameter, or the password is wrong; its log has the reason",
 }
 
 func describeAttempt(err error) string {
 	if refusal, ok := errors.AsType[*pgconn.PgError](err); ok {
-		return fmt.Sprintf("%s (SQLSTATE %.5s)", cmp.Or(refusals[refusal.Code], "the server has refused, and its log has the reason"), refusal.Code)
+		return fmt.Sprintf("%s (SQLSTATE %.5s)", describeRefusal(refusal), refusal.Code)
 	}
 	var errno syscall.Errno
 	switch {
+	case errors.Is(err, pgconn.ErrReadOnlyConnection), errors.Is(err, pgconn.ErrStandbyConnection):
+		return "it is a standby or read-only; wait for a failover, or add the primary to the URL"
+	case errors.Is(err, pgconn.ErrReadWriteConnection), errors.Is(err, pgconn.ErrPrimaryConnection):
+		return "it is a primary, but target_session_attrs asks for a standby; use read-write"
 	case errors.As(err, new(*net.DNSError)):
 		return "its host name cannot be resolved; check the name, and percent-encode special characters in the password"
 	case isTimeout(err):
@@ -91,8 +96,19 @@ func describeAttempt(err error) string {
 	case strings.HasSuffix(err.Error(), "server refused TLS connection"): // pgx has no sentinel for it
 		return noTLS
 	}
-	return "the connection ended during the handshake; check the port, sslmode, sslrootcert, channel_binding and target_session_attrs"
+	return "the connection ended during the handshake; check the port, sslmode, sslrootcert and channel_binding"
 }
+
+// describeRefusal also reads the message, because PgBouncer has one SQLSTATE for most of its refusals.
+func describeRefusal(refusal *pgconn.PgError) string {
+	if refusal.Code == "08P01" && poolerFull.MatchString(refusal.Message) {
+		return "the connection pooler has too many connections; its log names the limit, such as max_client_conn"
+	}
+	return cmp.Or(refusals[refusal.Code], "the server has refused, and its log has the reason")
+}
+
+// poolerFull matches the names of PgBouncer's limits.
+var poolerFull = regexp.MustCompile(`\((max_client_conn|max_(db|user)_client_connections)\)`)
 
 func appendUnique(list []string, s string) []string {
 	if slices.Contains(list, s) {

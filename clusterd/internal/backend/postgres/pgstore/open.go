@@ -81,7 +81,7 @@ func OpenExisting(ctx context.Context, pool *pgxpool.Pool, cfg Config) (*DB, err
 }
 
 func (db *DB) checkServer(ctx context.Context, tx pgx.Tx) error {
-	const minVersion = 13
+	const minVersion = 15 // the oldest that pgx supports
 	var version int
 	var readOnly, encoding string
 	err := tx.QueryRow(ctx, `SELECT current_setting('server_version_num')::int / 10000, current_setting('transaction_read_only'),
