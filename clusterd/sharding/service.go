@@ -110,6 +110,7 @@ func (s *service) ViewActive(v clusterd.ViewActive) {
 		cluster = ""
 	}
 	s.tokens.SetView(&router.View{View: in, Cluster: cluster, Routers: routers})
+	s.ensureMachine().SetLoading(time.Now(), s.tokens.Loading())
 	s.reportPins() // for the first plan of the view
 	s.step(in)
 	s.tokens.KeepRoutes(s.ensureMachine().Kinds())
@@ -198,6 +199,7 @@ func (s *service) Tick(now time.Time) time.Time {
 		s.step(placement.Hurry{})
 	}
 	s.sendCorrections()
+	s.ensureMachine().SetLoading(now, s.tokens.Loading())
 	s.ensureMachine().Tick(now)
 	wake := s.processReady()
 	s.nextTick = placement.Earliest(wake, checkAt, slowAt, s.hurryAt, s.tokens.Sweep(now), s.tokens.Passivate(now))

@@ -1,6 +1,7 @@
 // Package fitness decides whether a host should serve shards. A host is unfit if it started without types
 // that the cluster stores, or if its clock is far from those of the other hosts. It then leaves its shards
-// to fit hosts, but serves if there are none. Nothing here affects safety: the backends ensure that a shard
+// to fit hosts, but serves if there are none. A new host takes no shards from older ones until it has checked
+// both, and has copied the replicated data. Nothing here affects safety: the backends ensure that a shard
 // has one primary, whatever the hosts believe about each other.
 //
 // Each host judges itself. It periodically sends a probe to every other host, and both the probe and its

@@ -8,7 +8,7 @@ type Verdict uint8
 // The verdicts.
 const (
 	Fit          Verdict = iota
-	Unchecked            // the host has just started
+	Unchecked            // the host has just started, or is still loading
 	MissingTypes         // its program does not understand everything that is stored
 	Skewed               // its clock is far from the majority's
 	Unreadable           // its store is damaged, or reads of it fail

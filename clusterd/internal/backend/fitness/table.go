@@ -29,6 +29,8 @@ type Table struct {
 	Types Verdict
 	// Unreadable is set while this host cannot rely on reads of its store.
 	Unreadable bool
+	// Loading is set while this host runs no entities because it lacks the replicated data.
+	Loading bool
 
 	self         member.Node
 	hosts        map[member.Node]*hostState
@@ -69,7 +71,7 @@ func (t *Table) Verdict() Verdict {
 		return Unreadable
 	case t.skewed:
 		return Skewed
-	case t.Types == Fit && !t.clockChecked:
+	case t.Types == Fit && (!t.clockChecked || t.Loading):
 		return Unchecked
 	}
 	return t.Types

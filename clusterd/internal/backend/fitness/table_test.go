@@ -118,6 +118,14 @@ func TestStances(t *testing.T) {
 	}
 }
 
+func TestLoadingHostWaitsUnlessItIsOldest(t *testing.T) {
+	var c cluster
+	c.tables[0].Loading, c.tables[2].Loading = true, true
+	if c.exchange(0, 0, 0); c.String() != "SSW" {
+		t.Errorf("got %s, want SSW", &c)
+	}
+}
+
 func TestSomeCandidateAlwaysServes(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	var c cluster

@@ -27,6 +27,7 @@ type peer struct {
 	member.Node
 	isHost        bool                    // false if it only fetches plans: the final plan does not wait for it
 	hasClaims     bool                    // it has answered the inventory
+	loading       bool                    // it is asked again until it has loaded
 	pendingIssues map[string]*slotset.Set // by kind
 	pendingPlans  map[string]bool         // kinds whose newest plan it has not carried out
 	loads         map[string]receivedLoad // by kind
@@ -34,7 +35,7 @@ type peer struct {
 }
 
 func (c *coordinator) addPeer(n member.Node, hosts, answered bool) *peer {
-	p := &peer{n, hosts, answered, map[string]*slotset.Set{}, map[string]bool{}, map[string]receivedLoad{}, map[string]receivedPins{}}
+	p := &peer{n, hosts, answered, false, map[string]*slotset.Set{}, map[string]bool{}, map[string]receivedLoad{}, map[string]receivedPins{}}
 	for kind := range c.plans { // order: a set
 		p.pendingPlans[kind] = true
 	}
@@ -46,7 +47,9 @@ func (c *coordinator) addPeer(n member.Node, hosts, answered bool) *peer {
 func (c *coordinator) peer(n member.Node) *peer { return c.byNode[n] }
 
 func (c *coordinator) awaitsAnswers() bool {
-	return slices.ContainsFunc(c.peers, func(p *peer) bool { return !p.hasClaims || len(p.pendingIssues)+len(p.pendingPlans) > 0 })
+	return slices.ContainsFunc(c.peers, func(p *peer) bool {
+		return !p.hasClaims || p.loading || len(p.pendingIssues)+len(p.pendingPlans) > 0
+	})
 }
 
 // nextTick returns when tick is due; zero for never.
@@ -93,11 +96,7 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 	}
 	switch b := b.(type) {
 	case Claims:
-		if !p.hasClaims {
-			p.hasClaims = true
-			c.addClaims(m, b)
-			c.finishInventory(now, m)
-		}
+		c.handleClaims(now, m, p, b)
 	case IssueAck:
 		delete(p.pendingIssues, b.Kind)
 	case PlanAck:
@@ -108,6 +107,21 @@ func (c *coordinator) receive(now time.Time, m *Machine, from member.Node, b Bod
 		c.sendPending(m, p)
 	}
 	return nil
+}
+
+// handleClaims takes a host's first answer to the inventory. Later ones can only report that it has loaded.
+func (c *coordinator) handleClaims(now time.Time, m *Machine, p *peer, b Claims) {
+	switch {
+	case !p.hasClaims:
+		p.hasClaims, p.loading = true, b.Loading
+		c.addClaims(m, b)
+		c.finishInventory(now, m)
+	case p.loading && !b.Loading:
+		p.loading = false
+		if len(c.plans) > 0 {
+			c.replan(now, m, m.targetOf)
+		}
+	}
 }
 
 // startInventory asks all hosts for their claims. Other members never held a token.
@@ -124,6 +138,7 @@ func (m *Machine) startInventory(now time.Time) {
 			c.addPeer(o.Node, true, o.Node == m.cfg.Self)
 		}
 	}
+	c.peer(m.cfg.Self).loading = m.loading
 	m.reportPins(now, m.kinds...)
 	c.addClaims(m, m.ownClaims())
 	c.broadcastPending(now, m)
@@ -143,7 +158,7 @@ func (c *coordinator) sendPending(m *Machine, p *peer) {
 	if p.Node == m.cfg.Self {
 		return
 	}
-	if !p.hasClaims {
+	if !p.hasClaims || p.loading {
 		m.send(p.Node, Inventory{})
 	}
 	for _, t := range m.tables {
@@ -244,7 +259,7 @@ func (m *Machine) acquireIssued(kind string, s *slotset.Set) {
 
 // ownClaims returns this node's claims for the active view.
 func (m *Machine) ownClaims() Claims {
-	var list Claims
+	list := Claims{Loading: m.loading}
 	for _, k := range m.kinds {
 		if !k.claimed.Empty() {
 			list.Kinds = append(list.Kinds, Claim{k.name, k.claimed.Clone(), k.table.spans(&k.claimed)})
@@ -263,6 +278,7 @@ func (m *Machine) handleIssue(from member.Node, b Issue) error {
 		return ErrKind
 	}
 	m.acquireIssued(b.Kind, b.Slots)
+	m.releaseNext(m.kind(b.Kind)) // a later plan may have overtaken the issue
 	m.send(from, IssueAck{Kind: b.Kind})
 	return nil
 }

@@ -46,6 +46,7 @@ type Machine struct {
 	tables        []*table  // for the kinds of the view and of this node, sorted by name
 	dirtyTables   []*table  // whose progress may have to be reported
 	kinds         []*tokens // sorted by name
+	loading       bool      // see SetLoading
 	drained       bool      // the node is leaving, and has released all tokens
 	nextID        uint64
 	outgoing      []*outgoingHandOff // by ID

@@ -48,7 +48,10 @@ type (
 	Inventory struct{}
 
 	// Claims answers [Inventory] for the view of the message.
-	Claims struct{ Kinds []Claim }
+	Claims struct {
+		Kinds   []Claim
+		Loading bool // the sender runs no entities yet
+	}
 
 	// Issue gives the receiver the tokens of slots that nobody claimed.
 	Issue struct {

@@ -205,8 +205,9 @@ func (m *Machine) Underused(now time.Time) (list []Underuse) {
 			weights += max(h.Weight, 1)
 		}
 		for _, h := range hosts {
-			own := c.peer(m.view.MemberAt(string(h.Node)).Node).pinsOf(now, kind)
-			if share := total * max(h.Weight, 1) / weights; share >= minPinnedShare && 2*own.Len() < share {
+			p := c.peer(m.view.MemberAt(string(h.Node)).Node)
+			own := p.pinsOf(now, kind)
+			if share := total * max(h.Weight, 1) / weights; share >= minPinnedShare && 2*own.Len() < share && !p.loading {
 				list = append(list, Underuse{kind, string(h.Node)})
 			}
 		}

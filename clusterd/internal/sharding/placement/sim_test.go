@@ -44,6 +44,8 @@ type sim struct {
 	log     []string
 	packets int
 
+	loadTime time.Duration // the most that a new node takes to load
+
 	cutLinks bool                    // each change of the cluster cuts a link for some seconds
 	cut      map[[2]string]time.Time // until when nothing goes from one address to another
 
@@ -152,7 +154,19 @@ func (s *sim) start(address string, kinds ...string) *simNode {
 	}
 	n.m = New(Config{Self: n.Node, Kinds: kinds, Limit: 2 << 20, Moves: s.moves, Rebalance: time.Second, sameEpoch: s.sameEpoch, Fits: s.fits})
 	s.nodes = append(s.nodes, n)
+	if s.loadTime > 0 {
+		n.m.SetLoading(s.now, true)
+		s.after(s.within(s.loadTime), func() { s.finishLoading(n) })
+	}
 	return n
+}
+
+func (s *sim) finishLoading(n *simNode) {
+	if !n.dead {
+		s.logf("loaded %s", n)
+		n.m.SetLoading(s.now, false)
+		s.drain(n)
+	}
 }
 
 // decide makes a next view and tells all live members of it, each at its time.
@@ -595,6 +609,7 @@ func (s *sim) random(seed uint64) {
 	}
 	s.loss = []float64{0, 0.05, 0.3}[trait()%3]
 	s.slow = []time.Duration{2, 4, 8}[trait()/3%3] * time.Second
+	s.loadTime = []time.Duration{0, 4 * time.Second}[trait()%2]
 	s.up(s.start("10.0.0.1:7001", simKinds...))
 	for range 12 {
 		s.runFor(s.within(1200 * time.Millisecond))

@@ -32,11 +32,20 @@ func (m *Machine) kindGroups() (list [][]string) {
 }
 
 // targetOf plans the placement of a group of kinds: balanced, except during a rolling upgrade, and
-// with few moves. Where the kinds differ, the first that has a holder for the slot counts. The
-// result is empty if no member may own them.
+// with few moves. The result is empty if no member may own them.
 func (m *Machine) targetOf(group []string) []Span {
 	if !m.view.Hosted(group[0]) {
 		return nil
+	}
+	now := m.placementOf(group)
+	return m.view.spans(m.viewForPlan(group[0], now).plan(group[0], now, !m.coordinator.upgradeDeadline.IsZero()))
+}
+
+// placementOf returns where the slots of a group of kinds are, or will be after the latest plan of this view.
+// Where the kinds differ, the first that has a holder for the slot counts.
+func (m *Machine) placementOf(group []string) [][]slots.Node {
+	if latest, ok := m.coordinator.plans[group[0]]; ok {
+		return unitsOf(latest.Target)
 	}
 	now := make([][]slots.Node, slots.Count)
 	for _, kind := range group {
@@ -51,7 +60,7 @@ func (m *Machine) targetOf(group []string) []Span {
 			}
 		}
 	}
-	return m.view.spans(m.view.plan(group[0], now, !m.coordinator.upgradeDeadline.IsZero()))
+	return now
 }
 
 // plan returns where the slots of a kind that is hosted ought to be. now is where they are.

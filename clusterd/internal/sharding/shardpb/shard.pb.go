@@ -360,6 +360,7 @@ func (*Census) Descriptor() ([]byte, []int) {
 type Claims struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Kinds         []*Claim               `protobuf:"bytes,1,rep,name=kinds,proto3" json:"kinds,omitempty"`
+	Loading       bool                   `protobuf:"varint,2,opt,name=loading,proto3" json:"loading,omitempty"` // the sender runs no entities yet
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -399,6 +400,13 @@ func (x *Claims) GetKinds() []*Claim {
 		return x.Kinds
 	}
 	return nil
+}
+
+func (x *Claims) GetLoading() bool {
+	if x != nil {
+		return x.Loading
+	}
+	return false
 }
 
 type Claim struct {
@@ -1737,9 +1745,10 @@ const file_pando_sharding_shard_proto_rawDesc = "" +
 	"\x05learn\x18\x0f \x01(\v2\x18.pando.sharding.v1.LearnH\x00R\x05learn\x12-\n" +
 	"\x04pins\x18\x12 \x01(\v2\x17.pando.sharding.v1.PinsH\x00R\x04pinsB\x06\n" +
 	"\x04bodyJ\x04\b\x10\x10\x11J\x04\b\x11\x10\x12\"\b\n" +
-	"\x06Census\"8\n" +
+	"\x06Census\"R\n" +
 	"\x06Claims\x12.\n" +
-	"\x05kinds\x18\x01 \x03(\v2\x18.pando.sharding.v1.ClaimR\x05kinds\"]\n" +
+	"\x05kinds\x18\x01 \x03(\v2\x18.pando.sharding.v1.ClaimR\x05kinds\x12\x18\n" +
+	"\aloading\x18\x02 \x01(\bR\aloading\"]\n" +
 	"\x05Claim\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x14\n" +
 	"\x05slots\x18\x02 \x01(\fR\x05slots\x12*\n" +

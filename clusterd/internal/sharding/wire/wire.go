@@ -29,7 +29,7 @@ func encode(m placement.Message) *shardpb.Packet {
 	case placement.Inventory:
 		p.Body = &shardpb.Packet_Census{Census: &shardpb.Census{}}
 	case placement.Claims:
-		p.Body = &shardpb.Packet_Claims{Claims: &shardpb.Claims{Kinds: encodeList(b.Kinds, encodeClaim)}}
+		p.Body = &shardpb.Packet_Claims{Claims: &shardpb.Claims{Kinds: encodeList(b.Kinds, encodeClaim), Loading: b.Loading}}
 	case placement.Issue:
 		p.Body = &shardpb.Packet_Issue{Issue: &shardpb.Issue{Kind: b.Kind, Slots: encodeSet(b.Slots)}}
 	case placement.IssueAck:
@@ -113,7 +113,7 @@ func (d *decoder) body(p *shardpb.Packet) placement.Body {
 	case *shardpb.Packet_Census:
 		return placement.Inventory{}
 	case *shardpb.Packet_Claims:
-		return placement.Claims{Kinds: decodeList(d, b.Claims.GetKinds(), d.claim)}
+		return placement.Claims{Kinds: decodeList(d, b.Claims.GetKinds(), d.claim), Loading: b.Claims.GetLoading()}
 	case *shardpb.Packet_Issue:
 		return placement.Issue{Kind: b.Issue.GetKind(), Slots: d.set(b.Issue.GetSlots())}
 	case *shardpb.Packet_Issued:

@@ -19,6 +19,7 @@ var spans = []placement.Span{
 var messages = []placement.Message{
 	{View: 1, Body: placement.Inventory{}},
 	{View: 2, Body: placement.Claims{}},
+	{View: 2, Body: placement.Claims{Loading: true}},
 	{View: 2, Body: placement.Claims{Kinds: []placement.Claim{{Kind: "cart", Slots: slotset.SetOf(1, 2), Current: spans}, {Kind: "room", Slots: slotset.All()}}}},
 	{View: 3, Body: placement.Issue{Kind: "room", Slots: slotset.SetOf(7)}},
 	{View: 4, Body: placement.IssueAck{Kind: "room"}},

@@ -1,6 +1,7 @@
 package servicetest
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -26,17 +27,29 @@ type countingEntity struct {
 
 func (e *countingEntity) State() proto.Message { return &e.state }
 
-func (e *countingEntity) Receive(*durable.Context, *wrapperspb.Int64Value) error {
+func (e *countingEntity) Receive(c *durable.Context, m *wrapperspb.Int64Value) error {
 	e.handled.Add(1)
+	c.Reply(m)
 	return nil
 }
 
-// TestEntitiesWaitForReplicatedData: entities that move to a joining node start only when it has
-// the data, and lose no messages although copying takes longer than a message normally waits.
+const settingKeys = 100
+
+// fillSettings gives node 1 so much replicated data that a copy over a slow link takes more than ten seconds.
+func fillSettings(k *clustertest.Kit) {
+	settings, value := replicated.NewMap[string]("settings"), strings.Repeat("x", 200<<10)
+	for i := range settingKeys {
+		if err := settings.At(k.Node(1)).Set(fmt.Sprint(i), value); err != nil {
+			k.T.Fatal(err)
+		}
+	}
+	time.Sleep(5 * time.Second)
+}
+
+// TestEntitiesWaitForReplicatedData: entities start on a joining node only when it has the data. If it is
+// their only host, they lose no messages although copying takes longer than a message normally waits.
 func TestEntitiesWaitForReplicatedData(t *testing.T) {
 	type number = *wrapperspb.Int64Value
-	const keys = 100
-	settings := replicated.NewMap[string]("settings")
 	for _, name := range []string{"plain", "plain always", "durable", "durable always"} {
 		t.Run(name, func(t *testing.T) {
 			var joiner atomic.Pointer[clusterd.Node]
@@ -48,7 +61,7 @@ func TestEntitiesWaitForReplicatedData(t *testing.T) {
 			start := func(node int) {
 				if n := joiner.Load(); node == 2 {
 					started.Add(1)
-					if stats, _ := replicated.StatsOf(n); stats.Keys < keys {
+					if stats, _ := replicated.StatsOf(n); stats.Keys < settingKeys {
 						early.Add(1)
 					}
 				}
@@ -61,21 +74,21 @@ func TestEntitiesWaitForReplicatedData(t *testing.T) {
 			}
 			clustertest.Run(t, 1, func(node int) clusterd.Config {
 				host := sharding.Host(plain(node), sharding.Always(always...))
-				if strings.HasPrefix(name, "durable") {
-					host = durable.Host(durable.Config{Shards: 8, Replicas: 1}, durable.Kind[number]{
-						Name: "reader", Always: always,
-						New: func(string) durable.Behavior[number] { start(node); return &countingEntity{handled: &handled} },
-					})
+				stored, cfg := durable.Kind[number]{
+					Name: "reader", Always: always,
+					New: func(string) durable.Behavior[number] { start(node); return &countingEntity{handled: &handled} },
+				}, durable.Config{Shards: 8, Replicas: 1}
+				switch {
+				case name == "plain" && node == 1:
+					host = sharding.Proxy()
+				case name == "durable" && node == 1:
+					host = durable.Proxy(cfg, stored)
+				case strings.HasPrefix(name, "durable"):
+					host = durable.Host(cfg, stored)
 				}
 				return clusterd.Config{Services: []clusterd.Service{host, replicated.Host()}}
 			}, func(k *clustertest.Kit) {
-				value := strings.Repeat("x", 200<<10)
-				for i := range keys {
-					if err := settings.At(k.Node(1)).Set(fmt.Sprint(i), value); err != nil {
-						k.T.Fatal(err)
-					}
-				}
-				time.Sleep(5 * time.Second)
+				fillSettings(k)
 				joiner.Store(k.Node(k.Begin()))
 				k.Slow(1, 2, 50*time.Millisecond)
 				sent := int64(0)
@@ -90,4 +103,89 @@ func TestEntitiesWaitForReplicatedData(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestLoadingNodeDelaysNoAsk(t *testing.T) {
+	for name, host := range map[string]func() clusterd.Service{
+		"plain": func() clusterd.Service { return sharding.Host(tallies(0, 0)) },
+		"durable": func() clusterd.Service {
+			return durable.Host(durable.Config{Shards: 8, Replicas: 1}, durable.Kind[*wrapperspb.Int64Value]{
+				Name: "tally",
+				New: func(string) durable.Behavior[*wrapperspb.Int64Value] {
+					return &countingEntity{handled: new(atomic.Int64)}
+				},
+			})
+		},
+	} {
+		ask := func(k *clustertest.Kit, id string) error {
+			sys := k.Node(1).System()
+			e := actor.EntityRef[int](sys, "tally", id).With(1)
+			if name == "durable" {
+				e = actor.EntityRef[*wrapperspb.Int64Value](sys, "tally", id).With(wrapperspb.Int64(1))
+			}
+			_, err := actor.Ask[any](k.T.Context(), e.Within(time.Minute))
+			return err
+		}
+		t.Run(name, func(t *testing.T) {
+			clustertest.Run(t, 1, func(int) clusterd.Config {
+				return clusterd.Config{Services: []clusterd.Service{host(), replicated.Host()}}
+			}, func(k *clustertest.Kit) {
+				fillSettings(k)
+				joiner, began := k.Node(k.Begin()), time.Now()
+				k.Slow(1, 2, 50*time.Millisecond)
+				var slowest, loading time.Duration
+				for id := 0; joiner.ServiceHandle().Loading() || time.Since(began) < loading+10*time.Second; id++ {
+					if joiner.ServiceHandle().Loading() {
+						loading = time.Since(began)
+					}
+					asked := time.Now()
+					if err := ask(k, fmt.Sprint(id%40)); err != nil {
+						k.T.Fatal(err)
+					}
+					slowest = max(slowest, time.Since(asked))
+					time.Sleep(100 * time.Millisecond)
+				}
+				k.T.Logf("loading took %v, and the slowest ask %v", loading, slowest)
+				if slowest > time.Second || loading < 5*time.Second {
+					k.T.Error("want asks within a second, beside loading of at least five")
+				}
+				moved := 0
+				for id := range 40 {
+					if sharding.Home(joiner, "tally", fmt.Sprint(id)) == k.Address(2) {
+						moved++
+					}
+				}
+				if moved < 10 {
+					k.T.Errorf("the new node has %d of 40 entities after loading, want about half", moved)
+				}
+			})
+		})
+	}
+}
+
+func TestLastHostHandsOffToLoadingNode(t *testing.T) {
+	clustertest.Run(t, 1, func(int) clusterd.Config {
+		return clusterd.Config{Services: []clusterd.Service{sharding.Host(tallies(0, 0)), replicated.Host()}}
+	}, func(k *clustertest.Kit) {
+		fillSettings(k)
+		for id := range 40 {
+			addTo(k, 1, fmt.Sprint(id), 1)
+		}
+		k.Slow(1, k.Begin(), 50*time.Millisecond)
+		k.Settle()
+		if !k.Node(2).ServiceHandle().Loading() {
+			k.T.Fatal("the new node has loaded already")
+		}
+		if err := errors.Join(k.Node(1).Close(), k.Node(1).Err()); err != nil {
+			k.T.Error(err)
+		}
+		if err := k.Node(2).Ready(k.T.Context()); err != nil {
+			k.T.Fatal(err)
+		}
+		for id := range 40 {
+			if got := addTo(k, 2, fmt.Sprint(id), 1); got != 2 {
+				k.T.Errorf("entity %d has counted %d messages, want 2", id, got)
+			}
+		}
+	})
 }

@@ -103,6 +103,7 @@ func (m *Monitor) ViewActive(v clusterd.ViewActive) {
 	m.nextProbe = time.Time{}
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	m.table.Loading = m.node.ServiceHandle().Loading()
 	m.table.SetHosts(member.Node{Address: m.node.System().Address(), UID: m.node.System().UID()}, hosts)
 }
 
@@ -128,6 +129,7 @@ func (m *Monitor) Receive(from member.Node, payload []byte) {
 func (m *Monitor) Tick(now time.Time) time.Time {
 	m.logSkew()
 	m.mu.Lock()
+	m.table.Loading = m.node.ServiceHandle().Loading()
 	probe, peers := m.table.Probe(m.clock.Now()), m.table.Peers()
 	m.mu.Unlock()
 	if len(peers) == 0 {
