@@ -15,10 +15,24 @@ type fence struct {
 	clock *clock
 	until atomic.Int64 // the lease's expiry, as a value of clock.elapsed; 0 = fenced
 	final atomic.Bool  // no other node will take over this node's work
+
+	suspension atomic.Pointer[error] // why a service has paused the node; nil = none has
 }
 
 // mayAct reports whether the node may act now. Any goroutine.
-func (f *fence) mayAct() bool { return int64(f.clock.elapsed()) < f.until.Load() }
+func (f *fence) mayAct() bool { return f.HasQuorum() && f.suspension.Load() == nil }
+
+// HasQuorum implements core.Fence.
+func (f *fence) HasQuorum() bool { return int64(f.clock.elapsed()) < f.until.Load() }
+
+// Suspend implements core.Fence. The services learn of it in the loop's next turn.
+func (f *fence) Suspend(reason error) {
+	if reason == nil {
+		f.suspension.Store(nil)
+		return
+	}
+	f.suspension.Store(&reason)
+}
 
 // set follows the lease.
 func (f *fence) set(l engine.Lease) {
@@ -51,9 +65,10 @@ func (n *Node) MayAct() bool { return n.fence.mayAct() }
 
 // checkFence notifies the services when the lease expires or is regained. Called by the loop.
 func (n *Node) checkFence(now, clock time.Time) {
-	if valid := n.core.Lease().Valid(clock); valid != n.leaseValid {
+	quorum := n.core.Lease().Valid(clock)
+	if valid := quorum && n.fence.suspension.Load() == nil; valid != n.leaseValid {
 		switch {
-		case !valid && !n.draining:
+		case !quorum && !n.draining:
 			n.log.Warn("lost contact with a quorum; pausing entities",
 				"remedy", "they resume once the quorum is back; check the network, and run pandoctl status")
 			n.fenceLogged = true

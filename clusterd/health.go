@@ -24,13 +24,15 @@ func (n *Node) Healthy() error {
 	n.mu.Lock()
 	up := n.up
 	n.mu.Unlock()
-	switch {
+	switch suspension := n.fence.suspension.Load(); {
 	case isClosed(n.done):
 		return n.stoppedErr()
 	case isClosed(n.leaveCalled):
 		return errLeaving
 	case !isClosed(up):
 		return n.leaseWorker.annotate(n.whyNotUp(nil))
+	case suspension != nil:
+		return *suspension
 	case !n.MayAct() && n.leaseWorker != nil:
 		return n.leaseWorker.annotate(errNoLeaseHolder)
 	case !n.MayAct():

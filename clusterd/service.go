@@ -181,6 +181,7 @@ func (h ServiceHandle) Attach(name string, s Attached) error {
 	if g, ok := s.(core.Gatekeeper); ok {
 		n.gatekeeper = g
 		g.SetCommand(n.command)
+		g.SetFence(n.fence)
 	}
 	n.attached = append(n.attached, &attachment{name: name, service: s})
 	return nil

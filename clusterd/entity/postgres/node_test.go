@@ -225,6 +225,90 @@ func TestSystemPodsReplaceMajorityWithoutDatabase(t *testing.T) {
 	p.serve("majority reconnected", all...)
 }
 
+// TestSystemMajorityPausesBeforeItIsReplaced has the default timing, on which the margin between the two depends.
+func TestSystemMajorityPausesBeforeItIsReplaced(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	url := postgrestest.Database(t)
+	proxy := pgtest.NewProxy(t, url)
+	p := newSteadyPods(t, proxy.URL())
+	var lastTick sync.Map
+	kind := actor.NewKind("billing", func(string) actor.Behavior[string] { return billing{&lastTick} })
+	p.cfg.Cluster.Services = []clusterd.Service{sharding.Singleton(kind)}
+	majority := p.create(2)
+	p.url = url
+	minority := p.create(1)
+	all := slices.Concat(majority, minority)
+	p.serve("started", all...)
+	proxy.Block()
+	between(majority, minority, p.network.Cut)
+	p.eventually(func() error { return lacks(majority[0].Healthy(), "has lost a member") })
+	p.serve("majority isolated", minority...)
+	replaced := time.Now()
+	tickedSince := func(n *node) bool {
+		at, ok := lastTick.Load(n.System().Address())
+		return ok && at.(time.Time).After(replaced)
+	}
+	p.eventually(func() error { return differs("the new singleton runs", tickedSince(minority[0]), true) })
+	time.Sleep(time.Second)
+	p.must(differs("the old singleton runs", slices.ContainsFunc(majority, tickedSince), false))
+	p.must(differs("the majority may act", slices.ContainsFunc(majority, (*node).MayAct), false))
+	between(majority, minority, p.network.Heal)
+	proxy.Unblock()
+	p.serve("majority reconnected", all...)
+}
+
+// billing records when it has last worked on each node.
+type billing struct{ lastTick *sync.Map }
+
+func (billing) Started(c *actor.Context[string]) error {
+	c.Every(100*time.Millisecond, "tick")
+	return nil
+}
+
+func (b billing) Receive(c *actor.Context[string], _ string) error {
+	b.lastTick.Store(c.System().Address(), time.Now())
+	return nil
+}
+
+func TestSystemPodCrashesWhileOthersLackDatabase(t *testing.T) {
+	longtest.Only(t)
+	t.Parallel()
+	// crash starts three pods, of which the first few lose the database, and then the last one crashes.
+	crash := func(t *testing.T, withoutDatabase int) (p *pods, proxy *pgtest.Proxy, survivors []*node) {
+		t.Parallel()
+		url := postgrestest.Database(t)
+		proxy = pgtest.NewProxy(t, url)
+		p = newSteadyPods(t, proxy.URL())
+		nodes := p.create(withoutDatabase)
+		p.url = url
+		nodes = append(nodes, p.create(3-withoutDatabase)...)
+		p.serve("started", nodes...)
+		proxy.Block()
+		p.eventually(func() error { return lacks(nodes[0].Healthy(), "database is unavailable") })
+		p.destroy(nodes[2])
+		p.eventually(func() error { return differs("members", len(nodes[0].View().Members), 2) })
+		return p, proxy, nodes[:2]
+	}
+	t.Run("all pause until it returns", func(t *testing.T) {
+		p, proxy, survivors := crash(t, 3)
+		before := survivors[0].Self().Node
+		p.eventually(func() error { return differs("a pod may act", slices.ContainsFunc(survivors, (*node).MayAct), false) })
+		proxy.Unblock()
+		p.serve("database returned", survivors...)
+		p.must(differs("incarnation", survivors[0].Self().Node, before))
+	})
+	t.Run("none pauses if one has it", func(t *testing.T) {
+		p, _, survivors := crash(t, 1)
+		for range 50 {
+			time.Sleep(100 * time.Millisecond)
+			if lacks(survivors[0].Healthy(), "has lost a member") == nil {
+				p.Fatal("the pod without the database has paused")
+			}
+		}
+	})
+}
+
 // inMemoryKind hosts a kind whose entities never start.
 func inMemoryKind() []clusterd.Service {
 	return []clusterd.Service{sharding.Host(actor.NewKind("session", func(string) actor.Behavior[error] { return nil }))}

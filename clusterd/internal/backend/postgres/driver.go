@@ -42,6 +42,10 @@ type Config struct {
 // enough to try another connection, and for other nodes to terminate it.
 func (c Config) leaseTimeout() time.Duration { return c.Lease * 2 / 5 }
 
+// missingGrace is how long a node waits for a renewal after a removal, before it pauses. It covers a few
+// renewals, and ends well before the removed node may take the lease.
+func (c Config) missingGrace() time.Duration { return c.Lease * 3 / 10 }
+
 // commitTimeout bounds the transactions that lock the rows of shards.
 func (c Config) commitTimeout() time.Duration { return c.Lease * 3 / 2 }
 
@@ -87,6 +91,7 @@ type Driver struct {
 	view     clusterd.ViewActive // the latest
 	table    *ownership.Table
 	lease    ownership.Lease
+	missing  ownership.Missing
 	former   ownership.Predecessor // until this cluster holds the schema
 	chain    *pgstore.Chain
 	ready    []*run // that have commands and no commit in flight, oldest first

@@ -27,7 +27,7 @@ func sameCluster(a, b string) bool {
 // setCluster gives up everything that this node holds for its previous cluster. Callers hold the lock.
 func (d *Driver) setCluster(identity string, view uint64) {
 	d.dropShards()
-	d.former = (ownership.Predecessor{})
+	d.former, d.missing = ownership.Predecessor{}, ownership.Missing{}
 	if sameCluster(identity, d.identity) {
 		d.former = d.table.Predecessor(d.lease.Tenure())
 	}
@@ -51,9 +51,9 @@ func (d *Driver) renew(ctx context.Context) {
 	began := time.Now()
 	identity, joined, chain, abandoned, finished := d.identity, d.joined, d.chain, d.lease.Abandoned(began), d.table.Finished()
 	former, succeeds := d.former, d.table.Succeeds(d.former)
-	role, hostless := d.gate.Role(), d.table.Hostless()
+	role, hostless, view := d.gate.Role(), d.table.Hostless(), d.view.Number
 	d.mu.Unlock()
-	if identity == "" || role == admission.Pending || finished || !d.node.MayAct() {
+	if identity == "" || role == admission.Pending || finished || !d.gate.HasQuorum() {
 		return
 	}
 	limited, cancel := context.WithTimeout(ctx, d.cfg.leaseTimeout())
@@ -82,6 +82,10 @@ func (d *Driver) renew(ctx context.Context) {
 			d.refused(holder)
 		default:
 			d.renewed(began, holder)
+			if role == admission.Host || hostless != 0 { // otherwise it has only read the lease
+				d.table.SetRenewed(view)
+				d.missing.Renewed(view)
+			}
 		}
 		d.leaseUntil.Store(new(d.lease.Until()))
 	})

@@ -55,7 +55,9 @@ func (c *reconciler) reconcile(context.Context) {
 	}
 	changed := c.updateRoutes()
 	c.reportDrained(now)
+	cutOff := !c.holdsLease() && c.missing.Overdue(now, c.cfg.missingGrace())
 	c.mu.Unlock()
+	c.gate.SetCutOff(cutOff)
 	for _, shard := range changed { // without the lock, because the router delivers what has waited
 		r := c.routes[shard]
 		c.rt.Router().SetPrimary(shard, r.to, r.run, r.home)

@@ -18,13 +18,15 @@ import (
 func (d *Driver) ViewActive(v clusterd.ViewActive) {
 	cluster := d.node.View()
 	d.update(func() {
+		hosts := hostsOf(v, d.table.Hosts(), d.callersStopping)
+		d.missing.SetView(time.Now(), v.Number, d.table.Hosts(), hosts)
 		if identity := pgstore.Identity(cluster.ClusterID, cluster.Branch); identity != d.identity {
 			d.setCluster(identity, v.Number)
 		}
 		if d.table.Self() != d.self() {
 			d.table = ownership.NewTable(d.self(), len(d.shards))
 		}
-		d.table.SetView(v.Number, hostsOf(v, d.table.Hosts(), d.callersStopping))
+		d.table.SetView(v.Number, hosts)
 		if d.view.Finalized != 0 && v.Finalized > d.view.Finalized {
 			d.maintainNow.raise()
 		}
@@ -55,7 +57,10 @@ func (d *Driver) update(change func()) {
 func (d *Driver) Receive(from member.Node, payload []byte) {
 	var report ownership.Report
 	if json.Unmarshal(payload, &report) == nil {
-		d.update(func() { d.table.Receive(from, report) })
+		d.update(func() {
+			d.table.Receive(from, report)
+			d.missing.Renewed(report.Renewed)
+		})
 	}
 }
 

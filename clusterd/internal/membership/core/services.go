@@ -85,6 +85,16 @@ type Gatekeeper interface {
 	// Screen is called on the node's goroutine, and reports whether a packet may pass. The gatekeeper may keep
 	// any other packet, and deliver it later as a command.
 	Screen(*Packet) (pass bool)
+	// SetFence is called when the gatekeeper is attached.
+	SetFence(Fence)
+}
+
+// Fence lets a service pause a node that has a quorum. It is safe for concurrent use.
+type Fence interface {
+	// HasQuorum reports whether the node holds its membership lease, even if it is suspended.
+	HasQuorum() bool
+	// Suspend keeps the node from acting, as the loss of its quorum does. A nil reason ends that.
+	Suspend(reason error)
 }
 
 // SeedlessSource is a discovery source whose users configure no seeds, so that advice on seeds would

@@ -19,6 +19,7 @@
 // a view, and a node that has missed views can take over. If a failover loses a takeover, the new cluster
 // takes the lease again, or starts over if another one was faster.
 //
-// The lease fences only typed entities. A quorum that reaches neither the database nor the nodes that
-// replace it keeps running its in-memory entities until it reaches the database again.
+// The lease always fences typed entities. In-memory entities pause only if the cluster has removed a member
+// since its last renewal; see [ownership.Missing]. A quorum that loses the database therefore keeps running
+// them beside new nodes that reach none of its members, and beside members that it had removed earlier.
 package formation

@@ -53,6 +53,7 @@ type watcher struct {
 // Install implements [clusterd.Service].
 func (w *watcher) Install(n *clusterd.Node) error {
 	w.node, w.gate, w.log = n, gatekeeper.Of(n), n.System().Log()
+	w.gate.MarkReplaceable()
 	t := n.Timing()
 	// No node may have a quorum while the cluster replaces its leader.
 	w.takeover.Expiry = max(w.lease*3/2, t.Accuse+t.StableAfter+t.LeaseFor)
@@ -133,7 +134,7 @@ func (w *watcher) pollInterval() time.Duration {
 
 func (w *watcher) poll(ctx context.Context) error {
 	limit := maxContacts
-	if w.node.MayAct() {
+	if w.gate.HasQuorum() {
 		limit = 0
 	}
 	limited, cancel := context.WithTimeout(ctx, queryTimeout)
@@ -143,7 +144,7 @@ func (w *watcher) poll(ctx context.Context) error {
 		w.takeover.Interrupt()
 		return fmt.Errorf("read the cluster's lease from the database: %w", err)
 	}
-	o := ownership.Observation{Quorum: w.node.MayAct(), Vacant: holder.Vacant(), Counter: holder.Counter}
+	o := ownership.Observation{Quorum: w.gate.HasQuorum(), Vacant: holder.Vacant(), Counter: holder.Counter}
 	if v := w.node.View(); v.ClusterID != "" {
 		o.Cluster = pgstore.Identity(v.ClusterID, v.Branch)
 	}

@@ -26,6 +26,8 @@ type Report struct {
 	Passive bool `json:"passive,omitempty"`
 	// Finished means that the host is leaving, and will never serve a shard again.
 	Finished bool `json:"finished,omitempty"`
+	// Renewed is the view in which the host began its latest renewal of the lease; see [Missing].
+	Renewed uint64 `json:"renewed,omitempty"`
 }
 
 // Claim is what a shard's row says about its latest owner.
@@ -76,6 +78,13 @@ func (t *Table) SetUnavailable(unavailable bool) {
 	if t.own.Unavailable != unavailable {
 		t.own.Unavailable, t.changed = unavailable, true
 		t.plan()
+	}
+}
+
+// SetRenewed sets [Report.Renewed].
+func (t *Table) SetRenewed(view uint64) {
+	if t.own.Renewed != view {
+		t.own.Renewed, t.changed = view, true
 	}
 }
 

@@ -48,6 +48,7 @@ type Gatekeeper struct {
 	command core.Command
 	process uint64
 	peers   peers
+	suspension
 
 	role    atomic.Uint32
 	refusal atomic.Pointer[string] // of the latest proof that has failed
