@@ -52,7 +52,7 @@ func (n *Node) checkServicesReady() error {
 			continue
 		}
 		if why := s.Waiting(); why != "" {
-			return &core.ServiceWaitingError{Service: a.name, Reason: why}
+			return &core.ServiceWaitingError{Service: a.name, Reason: why, Starting: n.isStarting()}
 		}
 	}
 	return nil

@@ -93,6 +93,7 @@ type Node struct {
 	dataGivenUp  atomic.Bool                     // an operator gave up the services' data; set by the loop
 	clusterData  atomic.Pointer[seedjoin.Stores] // see ClusterHasData; set by the loop
 	loading      atomic.Bool                     // see Loading; set by the loop
+	loadedAt     atomic.Pointer[time.Time]       // when this incarnation was first Up and not loading, or nil; set by the loop
 	rejoining    atomic.Bool                     // the loop is between incarnations and does not read the inbox
 	finalized    atomic.Uint32                   // the finalized protocol version of the latest view; set by the loop
 	required     atomic.Uint32                   // the version that stored data or a view has required; 0 = none. It never decreases

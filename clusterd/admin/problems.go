@@ -154,10 +154,13 @@ func reportProblems(r *adminapi.Report, o adminapi.Overview) (all problemList) {
 
 func isDamage(p adminapi.Problem) bool { return p.Code == health.StoreDamaged.Code }
 
-// inTransition reports whether the node is joining or leaving. It drains before its status changes.
+// inTransition reports whether the node is joining, starting or leaving. It drains before its status changes.
 func inTransition(r *adminapi.Report) bool {
-	statuses := []string{member.Joining.String(), member.WeaklyUp.String(), member.Leaving.String(), member.Exiting.String()}
-	return slices.Contains(statuses, r.Status) || r.Reason == "this node is leaving"
+	return isStarting(r) || r.Status == member.Leaving.String() || r.Status == member.Exiting.String() || r.Reason == "this node is leaving"
+}
+
+func isStarting(r *adminapi.Report) bool {
+	return r.Starting || r.Status == member.Joining.String() || r.Status == member.WeaklyUp.String()
 }
 
 func storeProblems(r *adminapi.Report, o adminapi.Overview) (all problemList) {

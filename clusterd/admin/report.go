@@ -3,12 +3,14 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/entities"
+	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
 	"github.com/pando-go/pando/clusterd/replicated"
 	"github.com/pando-go/pando/clusterd/sharding"
@@ -45,8 +47,11 @@ func (m *monitor) report() adminapi.Report {
 	if self.Status != 0 {
 		r.Status = self.Status.String()
 	}
-	r.Reason = reason(n.Healthy())
-	r.Healthy = r.Reason == ""
+	err := n.Healthy()
+	r.Healthy, r.Reason = err == nil, reason(err)
+	if waiting, ok := errors.AsType[*core.ServiceWaitingError](err); ok {
+		r.Starting = waiting.Starting
+	}
 	r.Findings = m.findings(&r)
 	return r
 }

@@ -49,22 +49,28 @@ func (h *Handler) lacksShards() bool {
 	})
 }
 
-// shardsHost returns a member that keeps durable shards and has replied, or "".
-func shardsHost(nodes []adminapi.Report) string {
+// shardsHost returns a member that keeps durable shards and has replied, or "". It prefers a healthy one.
+func shardsHost(nodes []adminapi.Report) (address string) {
 	for _, n := range nodes {
-		if n.Database != nil || n.HostsShards() {
+		switch {
+		case n.Database == nil && !n.HostsShards():
+		case n.Healthy:
 			return n.Address
+		case address == "":
+			address = n.Address
 		}
 	}
-	return ""
+	return address
 }
 
 // clusterShards returns the durable shards as this node knows them if it is a host, and otherwise as a
-// host does.
+// host does. A host that has just started asks another too, because it knows no primaries yet.
 func (h *Handler) clusterShards(ctx context.Context, nodes []adminapi.Report) []adminapi.Shard {
 	var reply adminapi.Shards
 	own := adminapi.Report{Store: storeOf(h.node)}
-	if host := shardsHost(nodes); host != "" && !own.HostsShards() && databaseOf(h.node) == nil && h.get(ctx, host, "/shards", &reply) == nil {
+	starting := slices.ContainsFunc(nodes, func(n adminapi.Report) bool { return n.Address == h.node.Self().Address && isStarting(&n) })
+	knows := (own.HostsShards() || databaseOf(h.node) != nil) && !starting
+	if host := shardsHost(nodes); host != "" && !knows && h.get(ctx, host, "/shards", &reply) == nil {
 		return reply.Shards
 	}
 	return durableShards(h.node)

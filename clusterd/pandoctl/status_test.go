@@ -4,9 +4,12 @@ import (
 	"encoding/json"
 	"net/http"
 	"strings"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestEmptyCellsKeepColumnsAligned(t *testing.T) {
@@ -49,5 +52,31 @@ func TestSafeToStopMistakes(t *testing.T) {
 		c.want(2, "specify the member", "safe-to-stop", "-admin", "n1:1,n2:1")
 		c.Kill(3)
 		c.want(1, "no response from n3:1", "safe-to-stop", "n2:1")
+	})
+}
+
+// TestNothingIsCriticalWhileNodeStarts asks another node, and the starting node itself, which knows no primaries yet.
+func TestNothingIsCriticalWhileNodeStarts(t *testing.T) {
+	runDrill(t, drillSetup{withRing: true}, func(d *drill) {
+		d.startWith(new(machine))
+		for i := 1; i <= 3; i++ {
+			d.Slow(i, 4, 50*time.Millisecond)
+		}
+		d.Eventually("node 4 is Up", func() bool { return d.Node(4).Self().Status == member.Up })
+		if d.Node(4).Healthy() == nil {
+			d.T.Fatal("node 4 was healthy at once")
+		}
+		var polls sync.WaitGroup
+		for ; d.Node(4).Healthy() != nil; time.Sleep(50 * time.Millisecond) {
+			polls.Go(func() { d.expect("status", 0, "") })
+			polls.Go(func() {
+				var o adminapi.Overview
+				_, body := d.get(4, "/overview")
+				if err := json.Unmarshal([]byte(body), &o); err != nil || len(o.Problems) > 0 && o.Problems[0].Urgent {
+					d.T.Errorf("node 4 reports %+v, %v; want nothing urgent", o.Problems, err)
+				}
+			})
+		}
+		polls.Wait()
 	})
 }

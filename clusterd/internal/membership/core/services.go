@@ -14,7 +14,10 @@ type Loader interface {
 }
 
 // ServiceWaitingError is the result of a node's readiness probe if only services are not ready. It names the first.
-type ServiceWaitingError struct{ Service, Reason string }
+type ServiceWaitingError struct {
+	Service, Reason string
+	Starting        bool // the node is loading or has just finished, so the wait is normal
+}
 
 func (e *ServiceWaitingError) Error() string {
 	return "clusterd: service " + e.Service + " is waiting: " + e.Reason

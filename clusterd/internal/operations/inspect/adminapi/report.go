@@ -8,6 +8,7 @@ type Report struct {
 	Status          string            `json:"status"`              // "" before it has joined
 	Healthy         bool              `json:"healthy"`             // it accepts work; it may still have problems
 	Reason          string            `json:"reason,omitempty"`    // why it is unhealthy
+	Starting        bool              `json:"starting,omitempty"`  // it is Up, and unhealthy only because it is loading or has just finished
 	NoAdmin         bool              `json:"no_admin,omitempty"`  // it has no admin service, so its health is not known
 	LogLevel        string            `json:"log_level,omitempty"` // "" if it cannot be changed
 	Kinds           []Kind            `json:"kinds"`
