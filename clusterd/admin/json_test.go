@@ -37,7 +37,7 @@ var jsonKeys = map[string]string{
 	"Removal":     "address uid time cause rejoined?",
 	"StopCheck":   "address safe",
 	"Range":       "first last address epoch",
-	"Report": "address status healthy reason? no_admin? log_level? kinds moves? waiting_messages queued_messages " +
+	"Report": "address status healthy reason? starting? no_admin? log_level? kinds moves? waiting_messages queued_messages " +
 		"dead_letters traffic store? ring? replicated_fault? other_cluster? release? memory heap? database? findings?",
 	"Shard":  "shard first last primary replicas missing moving_to? epoch",
 	"Shards": "kinds shards?",

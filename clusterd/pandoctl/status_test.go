@@ -8,7 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pando-go/pando/clusterd"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
+	"github.com/pando-go/pando/clusterd/ring"
 	"github.com/pando-go/pando/seedjoin/member"
 )
 
@@ -55,7 +58,7 @@ func TestSafeToStopMistakes(t *testing.T) {
 	})
 }
 
-// TestNothingIsCriticalWhileNodeStarts asks another node, and the starting node itself, which knows no primaries yet.
+// TestNothingIsCriticalWhileNodeStarts asks another node, and the starting node itself.
 func TestNothingIsCriticalWhileNodeStarts(t *testing.T) {
 	runDrill(t, drillSetup{withRing: true}, func(d *drill) {
 		d.startWith(new(machine))
@@ -74,6 +77,41 @@ func TestNothingIsCriticalWhileNodeStarts(t *testing.T) {
 				_, body := d.get(4, "/overview")
 				if err := json.Unmarshal([]byte(body), &o); err != nil || len(o.Problems) > 0 && o.Problems[0].Urgent {
 					d.T.Errorf("node 4 reports %+v, %v; want nothing urgent", o.Problems, err)
+				}
+			})
+		}
+		polls.Wait()
+	})
+}
+
+func TestNodeThatKeepsWaitingBecomesCritical(t *testing.T) {
+	loneRing := func(_ *drill, node int, cfg *clusterd.Config) {
+		if node == 4 { // no other node has a ring, so it waits for them
+			cfg.Services = append(cfg.Services, ring.Host(ring.Config{Store: new(faultyDisk)}))
+		}
+	}
+	runDrill(t, drillSetup{configure: loneRing}, func(d *drill) {
+		d.startWith(new(machine))
+		time.Sleep(5 * time.Second)
+		d.expect("status", 0, "service ring is waiting")
+		time.Sleep(10 * time.Second)
+		d.expect("status", 1, "service ring is waiting")
+		d.stop(4)
+	})
+}
+
+func TestRestartedNodeReportsPrimariesOfOthers(t *testing.T) {
+	runDrill(t, drillSetup{}, func(d *drill) {
+		d.crash(3)
+		time.Sleep(10 * time.Second)
+		d.startWith(d.machines[3])
+		d.Slow(1, 4, 50*time.Millisecond)
+		d.Slow(2, 4, 50*time.Millisecond)
+		var polls sync.WaitGroup
+		for ; d.Node(4).Healthy() != nil; time.Sleep(50 * time.Millisecond) {
+			polls.Go(func() {
+				if _, body := d.get(4, "/overview"); strings.Contains(body, health.ShardsWithoutPrimary.Code) {
+					d.T.Error("node 4 reports shards without a primary")
 				}
 			})
 		}

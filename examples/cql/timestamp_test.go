@@ -108,10 +108,10 @@ func TestRangeDeletionBeyondTombstoneLimit(t *testing.T) {
 			v.cql("INSERT INTO shop.t (p, c) VALUES (1, ?)", key)
 			got = v.cql("DELETE FROM shop.t WHERE p = 1 AND c >= ? AND c <= ?", key, key)
 		}
-		if !strings.HasPrefix(got, "warning: the partition has too many range tombstones") {
-			k.T.Errorf("got %s, want a warning", got)
+		if !strings.HasPrefix(got, "error 2200") {
+			k.T.Errorf("got %s, want Invalid", got)
 		}
-		expectAnswers(v, "SELECT COUNT(*) FROM shop.t", "0", "DELETE FROM shop.t WHERE p = 1", "void")
+		expectAnswers(v, "DELETE FROM shop.t WHERE p = 1", "void", "SELECT COUNT(*) FROM shop.t", "0")
 	})
 }
 
