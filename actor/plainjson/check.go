@@ -2,6 +2,7 @@ package plainjson
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"slices"
@@ -108,13 +109,16 @@ func (c checker) checkFields(u usage, path string, paths map[string]string, oute
 		}
 		path, pointer := path+"."+f.Name, f.Type.Kind() == reflect.Pointer
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		flattened := f.Anonymous && name == "" && indirect(f.Type).Kind() == reflect.Struct
+		embedded := embeddedByTag(f)
+		flattened := (f.Anonymous && name == "" || embedded) && indirect(f.Type).Kind() == reflect.Struct
 		var err error
 		switch name = cmp.Or(name, f.Name); {
-		case !f.IsExported() && (!flattened || pointer):
+		case !f.IsExported() && (!f.Anonymous || !flattened || pointer):
 			err = refuse(path, "the field is unexported; export it or tag it `json:\"-\"`")
 		case strings.ContainsFunc(name, invalidInName) && name != f.Name:
 			err = refuse(path, "%q is not a valid JSON field name", name)
+		case embedded && !flattened:
+			err = refuse(path, "with the tag option embed, its keys could overwrite other fields; remove the option")
 		case flattened:
 			err = c.checkFields(usage{indirect(f.Type), u.addressable || pointer}, path, paths, append(outer, u.typ))
 		case paths[name] != "":
@@ -128,6 +132,14 @@ func (c checker) checkFields(u usage, path string, paths map[string]string, oute
 		}
 	}
 	return nil
+}
+
+// embeddedByTag reports whether the tag option "embed" puts the members of f into the enclosing object. That has
+// no effect beside a name, on other types, or with GOEXPERIMENT=nojsonv2.
+func embeddedByTag(f reflect.StructField) bool {
+	tag, t := strings.Split(f.Tag.Get("json"), ","), indirect(f.Type)
+	isObject := t.Kind() == reflect.Struct || t.Kind() == reflect.Map || t == reflect.TypeFor[json.RawMessage]()
+	return preferred != nil && isObject && tag[0] == "" && slices.Contains(tag, "embed")
 }
 
 // isActorType reports whether t is the named type of package actor, which imports this package.
