@@ -65,7 +65,7 @@ func membershipProblems(o adminapi.Overview) (all problemList) {
 
 // shardProblems returns the problems with the redundancy of durable shards.
 func shardProblems(o adminapi.Overview) (all problemList) {
-	onlyOwnReport := len(o.Nodes) == 1 && len(o.Cluster.Members) > 1 // as when it has joined during the survey
+	onlyOwnReport := len(o.Nodes) == 1 && len(o.Cluster.Members) > 1                                          // as when it has joined during the survey
 	if len(o.Cluster.Members) == 0 || onlyOwnReport && (o.Nodes[0].Status == "" || isStarting(&o.Nodes[0])) { // it knows of no primary yet
 		return nil
 	}
