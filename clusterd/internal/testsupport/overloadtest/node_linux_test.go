@@ -2,6 +2,7 @@ package overloadtest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"net/http"
@@ -127,7 +128,10 @@ func routes(node *clusterd.Node) http.Handler {
 		return 0, images.Subscribe(node, slow)
 	})
 	handle("publish", func(_ context.Context, _ string, n int) (int, error) {
-		return n, images.Publish(node, strings.Repeat("x", n))
+		if err := images.Publish(node, strings.Repeat("x", n)); !errors.Is(err, actor.ErrMailboxFull) {
+			return n, err
+		}
+		return 0, nil // a flood may fill the send queue
 	})
 	// receiver returns the subscriber of images for the ID "actor", and otherwise an entity.
 	receiver := func(id string) actor.Ref[string] {
