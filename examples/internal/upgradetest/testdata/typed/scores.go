@@ -15,8 +15,8 @@ import (
 
 const (
 	saveInterval = 100 * time.Millisecond
-	restAfter    = 4 * callPause
-	restingDelay = time.Second // of a timer that outlasts its instance
+	restAfter    = time.Second
+	restingDelay = 2 * time.Second // of a timer that outlasts its instance
 )
 
 // score numbers the asks of an in-memory entity. Each passes its number to a timer.
