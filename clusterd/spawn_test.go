@@ -2,7 +2,9 @@ package clusterd_test
 
 import (
 	"errors"
+	"sync"
 	"testing"
+	"time"
 
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
@@ -37,6 +39,29 @@ func (k *keeper) Receive(*actor.Context[string], string) error { return nil }
 func (k *keeper) Terminated(_ *actor.Context[string], who actor.Gone) error {
 	k.gone <- who
 	return nil
+}
+
+// Five members together exceed the limit for all peers, and each exceeds that for one.
+func TestConcurrentSpawnsSucceed(t *testing.T) {
+	slow := actor.NewKind("slow", func(id string) actor.Behavior[*wrapperspb.StringValue] {
+		time.Sleep(time.Second)
+		return greeter(id)
+	})
+	clustertest.Run(t, 6, nil, func(k *clustertest.Kit) {
+		if err := k.Node(6).System().Register(slow); err != nil {
+			k.T.Fatal(err)
+		}
+		var wg sync.WaitGroup
+		for i := range 160 {
+			node, address := k.Node(1+i%5), k.Address(6)
+			wg.Go(func() {
+				if _, err := clusterd.Spawn(k.T.Context(), node, address, slow, "", ""); err != nil {
+					k.T.Error(err)
+				}
+			})
+		}
+		wg.Wait()
+	})
 }
 
 // TestSpawnOnAnotherMember: an actor that one member starts on another answers it, and

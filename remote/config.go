@@ -120,7 +120,7 @@ type Config struct {
 	// Default 5 min.
 	SilenceTimeout time.Duration
 	// SpawnTimeout is the time limit for starting an actor at another node's request. An actor that
-	// starts too late is stopped. Default 10 s.
+	// starts too late is stopped. It also limits how long [Spawn] waits for a node that accepts no request. Default 10 s.
 	SpawnTimeout time.Duration
 	// AckTimeout is how long a connection with unacknowledged data waits for any acknowledgement
 	// before it is closed. Default 5 s.

@@ -38,6 +38,8 @@ type peer struct {
 	spawns atomic.Int64 // spawn requests of this peer in progress
 	busy   atomic.Bool  // its recent batches had several messages: see updateBusy
 
+	ownSpawns spawnQueue
+
 	overflowWarningDue atomic.Int64 // in nanoseconds since Remote.startedAt
 
 	tunnel        atomic.Pointer[tunnel.Tunnel] // nil unless a tunnel is open
@@ -77,6 +79,7 @@ type stream struct {
 func newPeer(r *Remote, address string) *peer {
 	p := &peer{r: r, address: address, endpoint: endpoint.New(address), lastUsedAt: time.Now(), tunnelDialing: make(chan struct{}, 1), quota: newQuota(r.cfg.QueueBytes, &r.bursts)}
 	p.name = newHostname(p)
+	p.ownSpawns.slots = make(chan struct{}, maxPeerSpawns)
 	p.route = &route{succession: r.succession, address: address}
 	p.route.p.Store(p)
 	// The peer may remember sequence numbers from before this node forgot it. Starting at the elapsed

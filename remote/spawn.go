@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime/debug"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	pa "github.com/asynkron/protoactor-go/actor"
@@ -40,11 +41,20 @@ const (
 	failureTimeout = "timeout" // starting the actor timed out; it is stopped if it starts later
 )
 
+// busyText tells a node's own "busy" from a constructor's.
+const busyText = "too many actors are being started"
+
+// maxSpawnPause is the longest pause before a request to a busy node is repeated.
+const maxSpawnPause = 50 * time.Millisecond
+
 // Spawn starts an actor of kind k on the node at address, which must have registered the kind. The
 // kind's constructor gets id. name must be exposed there, or be "" for an anonymous actor. Errors
 // match actor.ErrUnknownKind, actor.ErrNameTaken, actor.ErrNotExposed, actor.ErrBadName, ctx's
 // error, or a delivery error as in [Service].Failed. An *actor.Failure has the constructor's code
 // or "busy", "panic", "spawn" or "timeout". After ErrLost or ctx's error the actor may have started.
+//
+// Concurrent calls wait for their turn. They fail with "busy" only if the node has accepted none of this node's
+// requests for Config.SpawnTimeout.
 func Spawn[M any](ctx context.Context, r *Remote, address string, k actor.Kind[M], id, name string) (actor.Ref[M], error) {
 	pid, err := r.spawn(ctx, address, k.Name, id, name)
 	if err != nil {
@@ -64,23 +74,70 @@ func (r *Remote) spawn(ctx context.Context, address, kind, id, name string) (*pa
 	if max(len(kind), len(id), len(name)) > wire.MaxText {
 		return nil, fmt.Errorf("remote: spawn %s: %w", kind, ErrTooLarge)
 	}
+	answer, at, err := p.spawnInTurn(ctx, &remotepb.Spawn{Kind: kind, ActorId: id, Name: name})
+	switch {
+	case err == errPeerForgotten:
+		return r.spawn(ctx, address, kind, id, name)
+	case err != nil:
+		return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, err)
+	}
+	return parseSpawned(answer, at, kind, name)
+}
+
+var errPeerForgotten = errors.New("remote: the peer was forgotten a moment ago")
+
+// spawnQueue keeps this node's spawn requests to a peer within the peer's limit.
+type spawnQueue struct {
+	slots      chan struct{} // a semaphore
+	acceptedAt atomic.Int64  // of the last answer other than busy, in nanoseconds since Remote.startedAt
+}
+
+// spawnInTurn waits for a slot, and repeats the request while the peer is busy, since that has started nothing.
+func (p *peer) spawnInTurn(ctx context.Context, m *remotepb.Spawn) (answer *remotepb.Spawned, address string, err error) {
+	q, now := &p.ownSpawns, func() int64 { return int64(time.Since(p.r.startedAt)) }
+	began := now()
+	select {
+	case q.slots <- struct{}{}:
+		defer func() { <-q.slots }()
+	case <-ctx.Done():
+		return nil, "", ctx.Err()
+	}
+	for pause := time.Millisecond; ; pause = min(2*pause, maxSpawnPause) {
+		if answer, address, err = p.requestSpawn(ctx, m); err != nil {
+			return nil, "", err
+		}
+		if answer.Failure != failureBusy || answer.Text != busyText {
+			q.acceptedAt.Store(now())
+			return answer, address, nil
+		}
+		if time.Duration(now()-max(began, q.acceptedAt.Load())) >= p.r.cfg.SpawnTimeout {
+			return answer, address, nil
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return nil, "", ctx.Err()
+		}
+	}
+}
+
+// requestSpawn sends one request, and returns the answer with the address of its node.
+func (p *peer) requestSpawn(ctx context.Context, m *remotepb.Spawn) (*remotepb.Spawned, string, error) {
 	number, done := p.control.newCall()
 	defer p.control.endCall(number, nil)
-	frame, err := wire.AppendFrame(nil, wire.KindSpawn, &remotepb.Spawn{Id: number, Kind: kind, ActorId: id, Name: name})
+	m.Id = number
+	frame, err := wire.AppendFrame(nil, wire.KindSpawn, m)
 	if err != nil {
-		return nil, fmt.Errorf("remote: spawn %s: %w", kind, err)
+		return nil, "", err
 	}
-	if !p.control.push(&post{frame: frame, call: number}) { // the peer was forgotten a moment ago
-		return r.spawn(ctx, address, kind, id, name)
+	if !p.control.push(&post{frame: frame, call: number}) {
+		return nil, "", errPeerForgotten
 	}
 	select {
 	case a := <-done:
-		if a.err != nil {
-			return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, a.err)
-		}
-		return parseSpawned(a.answer, a.address, kind, name)
+		return a.answer, a.address, a.err
 	case <-ctx.Done():
-		return nil, fmt.Errorf("remote: spawn %s at %s: %w", kind, address, ctx.Err())
+		return nil, "", ctx.Err()
 	}
 }
 
@@ -119,7 +176,7 @@ func (c *inbound) handleSpawn(body []byte) error {
 		return c.sendSpawned(m.Id, a)
 	}
 	if !c.p.acquireSpawnToken() {
-		return c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: failureBusy, Text: "too many actors are being started"})
+		return c.sendSpawned(m.Id, &remotepb.Spawned{Code: spawnFailure, Failure: failureBusy, Text: busyText})
 	}
 	if !c.r.startGoroutine(func() { c.runSpawn(m) }) {
 		c.p.releaseSpawnToken()

@@ -94,21 +94,53 @@ func TestSpawnsOfOnePeerAreLimited(t *testing.T) {
 			}()
 		}
 		synctest.Wait()
-		var failure *actor.Failure
-		if err := <-results; !errors.As(err, &failure) || failure.Code != failureBusy || running.Load() != maxPeerSpawns {
-			t.Errorf("got %v with %d running, want one too many", err, running.Load())
+		if len(results) > 0 || running.Load() != maxPeerSpawns {
+			t.Errorf("got %d results with %d running, want one that waits", len(results), running.Load())
 		}
 		if _, err := d.r.spawn(c.t.Context(), "b:1", "fast", "", ""); err != nil {
 			t.Errorf("another peer is kept out: %v", err)
 		}
+		codes := map[string]int{}
+		for range maxPeerSpawns + 1 {
+			if failure, ok := errors.AsType[*actor.Failure](<-results); ok {
+				codes[failure.Code]++
+			}
+		}
+		if codes[failureTimeout] != maxPeerSpawns || codes[failureBusy] != 1 || running.Load() != maxPeerSpawns+1 {
+			t.Errorf("got %v after %d starts, want timeouts and one too many", codes, running.Load())
+		}
 		close(hold)
-		for range maxPeerSpawns {
+		if _, err := a.r.spawn(c.t.Context(), "b:1", "fast", "", ""); err != nil {
+			t.Errorf("after that: %v", err)
+		}
+	})
+}
+
+func TestSpawnsWaitForTheirTurn(t *testing.T) {
+	bubble(t, func(c *cluster) {
+		a, b := c.start("a:1", 1), c.start("b:1", 2)
+		var starts atomic.Int32
+		b.onSpawn = func(kind, _, _ string) (*pa.PID, error) {
+			if starts.Add(1); kind == "refusing" {
+				return nil, &actor.Failure{Code: failureBusy}
+			}
+			time.Sleep(time.Second)
+			return &pa.PID{Address: "b:1", Id: "x"}, nil
+		}
+		if _, err := a.r.spawn(c.t.Context(), "b:1", "refusing", "", ""); err == nil || starts.Load() != 1 {
+			t.Errorf("got %v after %d starts, want the constructor's failure after one", err, starts.Load())
+		}
+		results := make(chan error, 1000) // they take several times SpawnTimeout
+		for range cap(results) {
+			go func() {
+				_, err := a.r.spawn(c.t.Context(), "b:1", "slow", "", "")
+				results <- err
+			}()
+		}
+		for range cap(results) {
 			if err := <-results; err != nil {
 				t.Error(err)
 			}
-		}
-		if _, err := a.r.spawn(c.t.Context(), "b:1", "fast", "", ""); err != nil {
-			t.Errorf("after that: %v", err)
 		}
 	})
 }
