@@ -63,7 +63,7 @@ type askShard struct {
 // pendingAsk is an ask that waits for its answer. The goroutine that removes it from the table
 // completes it, so it completes once.
 type pendingAsk struct {
-	to           *pa.PID          // the receiver; nil if that is in this system
+	askTarget
 	replyCh      chan any         // gets the answer
 	continuation *askContinuation // gets the answer instead, if set
 	deadline     time.Duration    // by askTable.now; 0 = never
@@ -230,7 +230,7 @@ func (a *askTable) setTarget(corr uint64, to *pa.PID) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
 	if c, ok := sh.pending[corr]; ok {
-		c.to = to
+		c.moveTo(to)
 		sh.pending[corr] = c
 	}
 }

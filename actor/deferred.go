@@ -35,7 +35,7 @@ func isForeignAsker(pid *pa.PID) bool { return isAsker(pid) && pid.Address != as
 func (h ServiceHandle) FailDeferredAsks() {
 	s := h.sys
 	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s has left before it replied", ErrNodeRemoved, s.Address())))
-	for _, asker := range s.forwarded.removeNode(deferredHere.Address, 0) {
+	for _, asker := range s.forwarded.removeIf(func(t *askTarget) bool { return t.to == deferredHere }) {
 		s.send(asker, gone)
 	}
 }

@@ -2,7 +2,6 @@ package actor
 
 import (
 	"cmp"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -17,7 +16,7 @@ const (
 	maxForwarded = 1 << 17
 )
 
-// forwardedAsks are the asks of other systems that a service of this one has forwarded to a
+// forwardedAsks are the asks of other systems that this one has forwarded to a
 // third. Only this system knows where they are, so it notifies the asker when that node is
 // removed. An ask that is forgotten too early waits for its deadline. An asker that has its
 // answer ignores the notice.
@@ -25,9 +24,9 @@ type forwardedAsks struct {
 	hasDeferred atomic.Bool // [core.trackDeferred] has added an ask
 
 	mu                sync.Mutex
-	current, previous map[remoteAsker]*pa.PID // two generations; the node that has the ask
-	rotatedAt         time.Time               // when current was made
-	capacity          int                     // of current; 0 = maxForwarded
+	current, previous map[remoteAsker]askTarget // two generations
+	rotatedAt         time.Time                 // when current was made
+	capacity          int                       // of current; 0 = maxForwarded
 }
 
 // remoteAsker is an asker of another system.
@@ -38,34 +37,32 @@ func (f *forwardedAsks) setTarget(asker, to *pa.PID) {
 	who := remoteAsker{asker.Address, asker.Id}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	target := cmp.Or(f.current[who], f.previous[who])
+	target.moveTo(to)
 	delete(f.previous, who)
 	if to == nil {
 		delete(f.current, who)
 		return
 	}
 	if now := time.Now(); f.current == nil || len(f.current) == cmp.Or(f.capacity, maxForwarded) || now.Sub(f.rotatedAt) > forwardedTTL {
-		f.current, f.previous, f.rotatedAt = map[remoteAsker]*pa.PID{}, f.current, now
+		f.current, f.previous, f.rotatedAt = map[remoteAsker]askTarget{}, f.current, now
 	}
-	f.current[who] = to
+	f.current[who] = target
 }
 
-// removeNode forgets the asks that a node has, and returns their askers.
-func (f *forwardedAsks) removeNode(address string, uid uint64) (askers []*pa.PID) {
-	node := NodePID(address, uid)
+// removeIf forgets the asks for which ends returns true, and returns their askers. ends may modify the target.
+func (f *forwardedAsks) removeIf(ends func(*askTarget) bool) (askers []*pa.PID) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	for _, all := range []map[remoteAsker]*pa.PID{f.previous, f.current} {
+	for _, all := range []map[remoteAsker]askTarget{f.previous, f.current} {
 		for who, at := range all { // order: each by itself
-			if at.Id == node.Id && at.Address == node.Address {
+			if ends(&at) {
 				delete(all, who)
 				askers = append(askers, &pa.PID{Address: who.address, Id: who.id})
+			} else {
+				all[who] = at
 			}
 		}
 	}
 	return askers
-}
-
-// isForwarded reports whether a service has passed on an ask of another system.
-func isForwarded(asker, to *pa.PID) bool {
-	return strings.HasPrefix(asker.Id, askPrefix) && (to == nil || strings.HasPrefix(to.Id, "#"))
 }

@@ -16,10 +16,13 @@ import (
 // successor. It is safe for concurrent use, and runs no user code.
 func (h ServiceHandle) IncarnationEnded(address string, uid uint64) {
 	suffix := NodePID(address, uid).Id
-	h.sys.asks.completeIf(nil, func(c *pendingAsk) bool {
-		c.pinTarget(address, suffix)
-		return false
-	})
+	h.sys.updateTargets(func(t *askTarget) { t.pin(address, suffix) })
+}
+
+// updateTargets calls update for the target of each pending and forwarded ask.
+func (s *System) updateTargets(update func(*askTarget)) {
+	s.asks.completeIf(nil, func(c *pendingAsk) bool { update(&c.askTarget); return false })
+	s.forwarded.removeIf(func(t *askTarget) bool { update(t); return false })
 }
 
 // IncarnationRemoved fails the pending asks to incarnation uid of the node at address, and to earlier
@@ -39,42 +42,77 @@ func (h ServiceHandle) NodeRemoved(address string, uid uint64) {
 // failAsks fails the asks whose targets are all removed. isRemoved selects among those at address.
 func (s *System) failAsks(address string, uid uint64, isRemoved func(of uint64, pinned bool) bool) {
 	gone := refusal(withText(ErrNodeRemoved, fmt.Sprintf("%v: %s#%s", ErrNodeRemoved, address, formatUID(uid))))
-	s.asks.completeIf(gone, func(c *pendingAsk) bool { return c.removeTarget(address, isRemoved) })
-	for _, asker := range s.forwarded.removeNode(address, uid) {
+	node := NodePID(address, uid)
+	isLost := func(t *askTarget) bool { return t.remove(address, isRemoved) || s.isHome(node, t.entity) }
+	s.asks.completeIf(gone, func(c *pendingAsk) bool { return isLost(&c.askTarget) })
+	for _, asker := range s.forwarded.removeIf(isLost) {
 		s.send(asker, gone)
 	}
 }
 
-// pinTarget adds the suffix "#UID" to the ask's target at address, unless it has one.
-func (c *pendingAsk) pinTarget(address, suffix string) {
+// askTarget is where an ask is, as far as this node knows.
+type askTarget struct {
+	to *pa.PID // the receiver or its node; nil if that is in this system, or has left
+	// entity is the receiver, if the ask was sent to the node of an entity. The ask follows the entity's moves
+	// without a notice, so it is also lost with the entity's present home.
+	entity *pa.PID
+}
+
+func (t *askTarget) moveTo(to *pa.PID) {
+	if !strings.HasPrefix(to.GetId(), "#") { // it is no NodePID
+		t.entity = nil
+	} else if t.to.GetAddress() == EntityAddress {
+		t.entity = t.to
+	}
+	t.to = to
+}
+
+// entityLocator is the process behind the refs of entities on a member.
+type entityLocator interface {
+	// IsHome reports whether a [NodePID] is the entity's home, or was until its removal. It takes no lock.
+	IsHome(node, entity *pa.PID) bool
+}
+
+// isHome is false if entity is nil.
+func (s *System) isHome(node, entity *pa.PID) bool {
+	if entity == nil {
+		return false
+	}
+	p, _ := s.proto.ProcessRegistry.Get(entity)
+	l, ok := p.(entityLocator)
+	return ok && l.IsHome(node, entity)
+}
+
+// pin adds the suffix "#UID" to the ask's target at address, unless it has one.
+func (t *askTarget) pin(address, suffix string) {
 	switch {
-	case c.to == nil:
-	case c.to.Address == multiNodeAddress:
-		nodes := strings.Fields(c.to.Id)
+	case t.to == nil:
+	case t.to.Address == multiNodeAddress:
+		nodes := strings.Fields(t.to.Id)
 		if i := slices.Index(nodes, address); i >= 0 {
 			nodes[i] += suffix
-			c.to = pa.NewPID(multiNodeAddress, strings.Join(nodes, " "))
+			t.to = pa.NewPID(multiNodeAddress, strings.Join(nodes, " "))
 		}
-	case c.to.Address == address:
-		if _, _, pinned := CutUID(c.to.Id); !pinned {
-			c.to = pa.NewPID(address, c.to.Id+suffix)
+	case t.to.Address == address:
+		if _, _, pinned := CutUID(t.to.Id); !pinned {
+			t.to = pa.NewPID(address, t.to.Id+suffix)
 		}
 	}
 }
 
-// removeTarget drops the ask's removed targets at address, and reports whether none is left.
-func (c *pendingAsk) removeTarget(address string, isRemoved func(of uint64, pinned bool) bool) bool {
-	if c.to.GetAddress() == multiNodeAddress {
-		left := slices.DeleteFunc(strings.Fields(c.to.Id), func(node string) bool {
+// remove drops the ask's removed targets at address, and reports whether none is left.
+func (t *askTarget) remove(address string, isRemoved func(of uint64, pinned bool) bool) bool {
+	if t.to.GetAddress() == multiNodeAddress {
+		left := slices.DeleteFunc(strings.Fields(t.to.Id), func(node string) bool {
 			at, of, pinned := CutUID(node)
 			return at == address && isRemoved(of, pinned)
 		})
-		c.to = pa.NewPID(multiNodeAddress, strings.Join(left, " "))
+		t.to = pa.NewPID(multiNodeAddress, strings.Join(left, " "))
 		return len(left) == 0
 	}
-	if c.to == nil || c.to.Address != address {
+	if t.to == nil || t.to.Address != address {
 		return false
 	}
-	_, of, pinned := CutUID(c.to.Id)
+	_, of, pinned := CutUID(t.to.Id)
 	return isRemoved(of, pinned)
 }

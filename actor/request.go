@@ -68,7 +68,9 @@ func (c *core) forwardCurrent(to *core, pid *pa.PID, from replyTarget) {
 func (s *System) trackForward(from *replyTarget, to *pa.PID) {
 	if to != nil && !s.isLocal(to) {
 		s.forgetDeferred(from.asker)
-		s.ServiceHandle().SetAskTarget(from.pid(), to)
+		if to.Address != EntityAddress || !isForeignAsker(from.asker) { // else its router does, unless it runs here
+			s.ServiceHandle().SetAskTarget(from.pid(), to)
+		}
 	}
 }
 

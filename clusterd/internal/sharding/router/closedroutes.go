@@ -24,7 +24,7 @@ func (t *Tokens) setRoute(a placement.Route) {
 	kind.replace(a.Slots, func(old *route) *route {
 		switch {
 		case a.To.Address == "" || a.Epoch.IsIssued():
-			return rt
+			return rt.afterLossOf(old)
 		case old.isClosed():
 			return rt.close(old.closed.previous, member.Node{})
 		case old == nil || old.to.Address == "":

@@ -101,6 +101,19 @@ func (r *Router) SendUserMessage(pid *pa.PID, msg any) {
 	r.route(t, msg)
 }
 
+// Package actor finds this method by type assertion.
+var _ interface {
+	IsHome(node, entity *pa.PID) bool
+} = (*Router)(nil)
+
+// IsHome reports whether a node is the home of an entity, or was until its removal. The table learns of a removal
+// before the pending asks do.
+func (r *Router) IsHome(node, entity *pa.PID) bool {
+	t, _ := target{}.withName(entity.Id)
+	rt := r.table.lookup(r.key(t.kind, slots.Of(t.id)))
+	return rt != nil && (node.Equal(rt.node) || node.Equal(rt.lost))
+}
+
 // ProcessFunc adapts a function to a process. It gets each message with its receiver's id.
 type ProcessFunc func(id string, msg any)
 
@@ -262,6 +275,9 @@ func (r *Router) nextHop(o owner, rt *route, t target, msg any) (*pa.PID, any) {
 	if t.hops == 0 {
 		t.origin = r.origin
 		if env, ok := msg.(*pa.MessageEnvelope); ok {
+			if strings.HasPrefix(env.Sender.GetId(), "$ask/") { // of another system; a local ask knows its entity
+				r.sys.ServiceHandle().SetAskTarget(env.Sender, t.ref())
+			}
 			r.sys.ServiceHandle().SetAskTarget(env.Sender, rt.node)
 		}
 	}

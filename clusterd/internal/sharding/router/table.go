@@ -19,6 +19,7 @@ type route struct {
 	to     member.Node // zero if unknown
 	epoch  uint64
 	node   *pa.PID     // the PID form of to, for [actor.ServiceHandle.SetAskTarget]
+	lost   *pa.PID     // the slot's last home, if that did not hand it off; see [Router.IsHome]
 	table  *kindTable  // the table that has the route
 	link   *link       // records the messages that need a confirmation
 	closed *closure    // nil if this node's own messages may take the route
@@ -44,6 +45,18 @@ func (k *kindTable) newRoute(to member.Node, epoch uint64, l *link) *route {
 func (rt *route) close(previous *route, from member.Node) *route {
 	c := &closure{opened: rt, previous: previous, from: from}
 	return &route{to: rt.to, epoch: rt.epoch, node: rt.node, table: rt.table, link: rt.link, closed: c}
+}
+
+// afterLossOf returns a copy of an open route that remembers the home of old, which may be nil.
+func (rt *route) afterLossOf(old *route) *route {
+	if old == nil {
+		return rt
+	}
+	next := rt.table.newRoute(rt.to, rt.epoch, rt.link)
+	if next.lost = old.lost; old.to.Address != "" {
+		next.lost = old.node
+	}
+	return next
 }
 
 // isClosed reports whether this node's own messages must wait. rt may be nil.
