@@ -13,10 +13,10 @@ import (
 	"github.com/pando-go/pando/seedjoin"
 )
 
-// Leave hands off this node's entities, leaves the cluster and stops the node. It returns nil once
-// everything has stopped; [Node.Err] then reports whether the node was removed before its hand-off
+// Leave hands off this node's entities, leaves the cluster and stops the node. Once everything
+// has stopped, it returns the result of [Node.Err]: an error if the node was removed before its hand-off
 // finished, or has lost a state, queued work or messages. If ctx is done first, the node stops immediately, as in a crash, and
-// Leave returns the context's error. A deadline does not count once the node has left and run its hooks;
+// the error also matches the context's. A deadline does not count once the node has left and run its hooks;
 // stopping its services and actors can take 5 s more. It is safe to call Leave more than once, or after
 // the node has stopped. A concurrent [Node.Shutdown] cancels the hand-off without an error; the cluster
 // then needs this node's stores when it restarts.
@@ -58,7 +58,7 @@ func (n *Node) Leave(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	if isClosed(n.done) { // select picks at random if both are ready
-		return nil
+		return n.Err()
 	}
 	if core.IsCommand(ctx) && n.budget.Exiting().Err() == nil { // the program does not see this call's result
 		n.budget.ReportLoss(fmt.Errorf("clusterd: leave: the hand-off or queued work is unfinished: %w", context.Cause(ctx)))
@@ -66,9 +66,9 @@ func (n *Node) Leave(ctx context.Context) error {
 	n.stop()
 	<-n.done
 	if n.ranAllPhases && errors.Is(ctx.Err(), context.DeadlineExceeded) {
-		return nil // the deadline has interrupted nothing
+		return n.Err() // the deadline has interrupted nothing
 	}
-	return fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix())
+	return errors.Join(fmt.Errorf("clusterd: leave: %w%s", context.Cause(ctx), n.undrainedSuffix()), n.Err())
 }
 
 // serviceTitles replaces the names of services that are fixed by the protocol, but mean little to an operator.
@@ -89,7 +89,7 @@ func (n *Node) undrainedSuffix() string {
 	return "; services that had not finished their hand-off: " + strings.Join(by, ", ")
 }
 
-// Close calls [Node.Leave] with a timeout of Config.LeaveTimeout.
+// Close calls [Node.Leave] with a timeout of Config.LeaveTimeout, and returns its result.
 func (n *Node) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.LeaveTimeout)
 	defer cancel()
@@ -100,7 +100,7 @@ func (n *Node) Close() error {
 func (n *Node) leaveWithin(d time.Duration) {
 	ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), d)
 	defer cancel()
-	if err := n.Leave(ctx); err != nil {
+	if err := n.Leave(ctx); errors.Is(err, context.DeadlineExceeded) { // other losses are logged already
 		n.log.Warn("graceful shutdown failed", "error", err)
 	}
 }

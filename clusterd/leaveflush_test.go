@@ -2,6 +2,8 @@ package clusterd_test
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -59,8 +61,8 @@ func TestLeaveWarnsOnlyIfItsQueuesDoNotEmpty(t *testing.T) {
 			for range 1000 {
 				sink.Tell(make([]byte, 10<<10))
 			}
-			if err := k.Node(2).Close(); err != nil {
-				k.T.Error(err)
+			if err := k.Node(2).Close(); (err != nil) != (want > 0) || errors.Is(err, context.DeadlineExceeded) {
+				k.T.Errorf("with a latency of %v: Close() = %v, want an error exactly if messages are unsent", latency, err)
 			}
 		})
 		if got := strings.Count(log.String(), `level=WARN msg="leaving with unsent messages`); got != want {
@@ -94,8 +96,8 @@ func TestFlushLeavesTimeForTheRemoval(t *testing.T) {
 			}
 			return nil
 		})
-		if err := k.Node(2).Close(); err != nil {
-			k.T.Error(err)
+		if err := k.Node(2).Close(); errors.Is(err, context.DeadlineExceeded) || !strings.Contains(fmt.Sprint(err), "unsent messages") {
+			k.T.Errorf("Close() = %v, want an error about the messages, and no timeout", err)
 		}
 	})
 }

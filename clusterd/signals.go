@@ -2,7 +2,6 @@ package clusterd
 
 import (
 	"context"
-	"errors"
 	"os"
 	"os/signal"
 	"sync"
@@ -93,5 +92,5 @@ func (n *Node) run(first context.Context, second <-chan struct{}) error {
 		case <-ctx.Done():
 		}
 	}()
-	return errors.Join(n.Leave(ctx), n.Err())
+	return n.Leave(ctx)
 }

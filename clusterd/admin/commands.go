@@ -61,7 +61,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		time.AfterFunc(leaveDelay, func() {
 			ctx, cancel := context.WithTimeout(core.AsCommand(context.Background()), leavetime.Of(h.node.System()).Timeout())
 			defer cancel()
-			if err := h.node.Leave(ctx); err != nil {
+			if err := h.node.Leave(ctx); errors.Is(err, context.DeadlineExceeded) { // the node logs other losses
 				h.log.Warn("admin command: node stopped before it finished leaving", "error", err)
 			}
 		})

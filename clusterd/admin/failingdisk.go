@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -57,7 +58,7 @@ func (h *Handler) leaveAfterFailure(cause error) {
 	failure := fmt.Errorf("clusterd: left the cluster because the disk keeps failing: %w", cause)
 	ctx, cancel := context.WithTimeout(core.WithFailure(context.Background(), failure), leavetime.Of(h.node.System()).Timeout())
 	defer cancel()
-	if err := h.node.Leave(ctx); err != nil {
+	if err := h.node.Leave(ctx); errors.Is(err, context.DeadlineExceeded) { // it always matches failure
 		h.log.Warn("graceful shutdown failed", "error", err)
 	}
 }

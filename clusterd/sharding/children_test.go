@@ -46,8 +46,8 @@ func TestChildrenOfAMovingEntityFinishTheirQueues(t *testing.T) {
 				home := sharding.Home(k.Node(1), kind.Name, "x")
 				for i := 1; i <= 3; i++ {
 					if k.Node(i).System().Address() == home {
-						if err := k.Node(i).Leave(k.T.Context()); err != nil {
-							k.T.Error(err)
+						if err := k.Node(i).Leave(k.T.Context()); (err != nil) != (tc.max < 100) {
+							k.T.Errorf("Leave() = %v, want an error exactly if messages remain", err)
 						}
 						break
 					}

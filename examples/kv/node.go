@@ -412,7 +412,7 @@ func leave(again <-chan struct{}, node *clusterd.Node, slots backend, log *slog.
 		}
 		return nil
 	})
-	if err := errors.Join(node.Leave(ctx), node.Err()); err != nil {
+	if err := node.Leave(ctx); err != nil {
 		return fmt.Errorf("leave: %w", err)
 	}
 	log.Info("stopped")

@@ -572,8 +572,7 @@ func TestFailedLastSaveIsAnError(t *testing.T) {
 			w.run(t, 2, func() {
 				w.do("a", "add", 1)
 				spoil(w)
-				_ = w.Node(2).Close()
-				if err := w.Node(2).Err(); err == nil || !strings.Contains(err.Error(), `last save of entity "a" of kind "counter"`) {
+				if err := w.Node(2).Close(); err == nil || !strings.Contains(err.Error(), `last save of entity "a" of kind "counter"`) {
 					w.T.Errorf("got %v, want an error that names the entity", err)
 				}
 				w.broken.Store(false)

@@ -105,7 +105,7 @@ func (n *Node) Leave(node *clusterd.Node, again <-chan struct{}, clients func(ct
 	ctx, cancel := launcher.LeaveContext(again, n.LeaveTimeout, clusterd.ErrInterrupted)
 	defer cancel()
 	clients(ctx)
-	if err := errors.Join(node.Leave(ctx), node.Err()); err != nil {
+	if err := node.Leave(ctx); err != nil {
 		return fmt.Errorf("leave: %w", err)
 	}
 	n.Logger.Info("stopped")

@@ -2,6 +2,7 @@ package movetest
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -49,10 +50,7 @@ func TestLeaveFailsIfSubscriptionsAreNotTakenOver(t *testing.T) {
 		k.Slow(1, 2, 4*far) // each step of a take-over crosses this link
 		ctx, cancel := context.WithTimeout(k.T.Context(), 3*time.Second)
 		defer cancel()
-		if err := k.Node(3).Leave(ctx); err != nil {
-			k.T.Fatal(err)
-		}
-		if err := k.Node(3).Err(); err == nil || !strings.Contains(err.Error(), "subscribers that have moved") {
+		if err := k.Node(3).Leave(ctx); err == nil || errors.Is(err, context.DeadlineExceeded) || !strings.Contains(err.Error(), "subscribers that have moved") {
 			k.T.Errorf("got %v, want an error about the subscribers", err)
 		}
 	}, sharding.Host(kind), pubsub.Host())

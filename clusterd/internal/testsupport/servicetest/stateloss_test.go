@@ -108,8 +108,8 @@ func TestRunReportsAFailedSnapshot(t *testing.T) {
 		if text := fmt.Sprint(err); !strings.Contains(text, `kind "gauge"`) || !strings.Contains(text, "cyclic") || !errors.Is(err, leaver.Err()) {
 			k.T.Errorf("Run returned %v and Err %v, want the kind and the cause in both", err, leaver.Err())
 		}
-		if err := leaver.Close(); err != nil || !errors.Is(leaver.Healthy(), clusterd.ErrStopped) {
-			k.T.Errorf("Close returned %v and Healthy %v, want nil and ErrStopped", err, leaver.Healthy())
+		if err := leaver.Close(); err != leaver.Err() || !errors.Is(leaver.Healthy(), clusterd.ErrStopped) {
+			k.T.Errorf("Close returned %v and Healthy %v, want the loss and ErrStopped", err, leaver.Healthy())
 		}
 		if time.Sleep(time.Minute); !k.Node(2).MayAct() || len(log.with("without leaving")) > 0 {
 			k.T.Error("the leave did not finish")
