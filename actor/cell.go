@@ -129,6 +129,9 @@ func (c *cell[M]) handle(t delivery) {
 
 // handleAndReplay handles the message of a timer, and then what it has unstashed.
 func (c *cell[M]) handleAndReplay(m any) {
+	if c.core.skipsTicks() {
+		return
+	}
 	c.handle(delivery{msg: m})
 	c.replayStash()
 }

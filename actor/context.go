@@ -141,7 +141,7 @@ func (c *Context[M]) Become(b Behavior[M]) {
 	if b == nil {
 		panic("actor: Become(nil)")
 	}
-	checkBehavior(c.cell.core.sys, b)
+	_ = checkBehavior(c.cell.core.sys, b) // it is logged, and b's Started is not called anyway
 	if wrapper, ok := c.cell.behavior.(behaviorWrapper[M]); ok {
 		wrapper.ReplaceWrapped(b)
 		return
@@ -169,10 +169,11 @@ func (c *Context[M]) None() M {
 	return none
 }
 
-// Stop stops the actor after the current call returns. Queued messages become dead letters.
+// Stop stops the actor after the current call returns. Queued messages become dead letters, except in a
+// routee of a [Pool], whose replacement handles them.
 func (c *Context[M]) Stop() {
 	c.cell.core.stopRequested = true
-	c.cell.core.postSystem(stopMessage)
+	c.cell.core.postSystem(c.cell.core.ownStop(stopMessage))
 }
 
 // spawnTarget puts children under this actor.

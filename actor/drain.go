@@ -10,10 +10,10 @@ import (
 	pa "github.com/asynkron/protoactor-go/actor"
 )
 
-// A typed actor that reaches a stop request may have set work aside or passed it on. It then drains: it
-// refuses further messages, but still supervises and runs its callbacks. First it waits for the
-// callbacks that its stash or an ask depends on. Then it passes the request on to its children. After
-// each step it repeats the request to itself, behind the results that have arrived.
+// A typed actor that reaches a stop request may have set work aside or passed it on. It then drains, and
+// still supervises and runs its callbacks. First it waits until its tree is idle (see treestop.go). Next it
+// refuses messages, and waits for the callbacks that its stash or an ask depends on. Then it passes the request on
+// to its children. After each step it repeats the request to itself, behind the results that have arrived.
 
 const (
 	// drainTimeout bounds a wait for callbacks without progress, since background work may run until it is
@@ -33,7 +33,18 @@ type drain struct {
 	repeated bool                    // the repeated stop request is in the mailbox
 	children map[*pa.PID]*stopWaiter // those that were asked to stop; nil during the wait for callbacks
 	probe    progressProbe           // for the descendants of an entity
+	tree     *treeStop               // nil if the actor has no children, or an ancestor has waited for them
+	admits   admission
 }
+
+// admission says which messages a draining actor handles.
+type admission uint8
+
+const (
+	noMessages  admission = iota
+	tellsOnly             // its children are stopping, and may send last results
+	allMessages           // its descendants are working
+)
 
 // progressProbe is the system message with which an entity finds out whether its descendants work through their
 // queues. An actor receives it only between two handlers.
@@ -50,6 +61,26 @@ func (c *core) isDraining() bool { return c.x != nil && c.x.drain != nil }
 // drainsChildren reports whether the stop request was passed on.
 func (c *core) drainsChildren() bool { return c.isDraining() && c.x.drain.children != nil }
 
+// admit reports whether a draining actor handles a message from its mailbox.
+func (c *core) admit(msg any) bool {
+	bare, from := unwrapEnvelope(msg)
+	if !isUserMessage(bare) {
+		return true
+	}
+	d := c.x.drain
+	admitsAsks := d.admits == allMessages && !c.config.isRouter // routees do not wait for their router
+	if !from.isEmpty() && !admitsAsks {
+		return false
+	}
+	if t := d.tree; t != nil {
+		if !t.ended {
+			t.handled++
+		}
+		t.lostResults = t.lostResults || t.flooded
+	}
+	return d.admits != noMessages
+}
+
 // postponeStop handles a stop request, and reports whether the actor has to wait. An untyped actor
 // does not, as in protoactor.
 func (c *core) postponeStop() bool {
@@ -61,9 +92,15 @@ func (c *core) postponeStop() bool {
 			return false
 		}
 		c.beginDrain(drainTimeout)
+		if !c.x.children.Empty() && (c.stopWaiters == nil || !c.stopWaiters.settled) {
+			c.beginTreeStop()
+		}
 	}
 	d := c.x.drain
 	d.repeated = false
+	if c.awaitsTree() {
+		return true
+	}
 	if d.children == nil && c.awaitsCallbacks() {
 		if owed := c.stash.len() + c.x.pending.owedReplies(); owed < d.owed {
 			d.owed, d.deadline = owed, time.Now().Add(drainTimeout)
@@ -91,8 +128,12 @@ func (c *core) awaitsCallbacks() bool {
 // drainChildren passes the stop request on to the children that do not have it yet.
 func (c *core) drainChildren() {
 	d := c.x.drain
-	if d.children == nil {
+	isFirst := d.children == nil
+	if isFirst {
 		d.children = map[*pa.PID]*stopWaiter{}
+		if !c.config.isRouter && !d.tree.hasTraffic() {
+			d.admits = tellsOnly
+		}
 	}
 	if c.phase == running { // a stopping entity handles no ticks, and takes its timers along
 		c.x.timers.stop()
@@ -103,7 +144,10 @@ func (c *core) drainChildren() {
 		if d.children[pid] != nil {
 			continue
 		}
-		d.children[pid] = &stopWaiter{ctx: ctx, done: make(chan struct{})}
+		if !isFirst { // further messages could start children without end
+			d.admits = noMessages
+		}
+		d.children[pid] = &stopWaiter{ctx: ctx, done: make(chan struct{}), settled: true}
 		if child := c.sys.coreOf(pid); child != nil {
 			child.postSystem(parentsRequest{d.children[pid]})
 		} else if c.sys.isRegistered(pid.Id) || !c.sys.isLocal(pid) {
@@ -139,7 +183,7 @@ func (c *core) handleParentsRequest(t *stopWaiter) {
 
 // repeatStopRequest makes a draining actor decide again whether it has to wait.
 func (c *core) repeatStopRequest() {
-	if c.isDraining() && !c.x.drain.repeated && c.phase == running {
+	if c.isDraining() && !c.x.drain.repeated && c.phase == running && !c.awaitsTree() {
 		c.x.drain.repeated = true
 		c.postUser(poisonMessage)
 	}
@@ -184,13 +228,8 @@ func (c *core) childrenMayContinue() bool {
 }
 
 func (c *core) probeChildren(p *progressProbe) {
-	if c.x == nil {
-		return
-	}
-	for _, pid := range c.x.children.Values() {
-		if child := c.sys.coreOf(pid); child != nil {
-			child.postSystem(p)
-		}
+	for _, child := range c.childCells(nil) {
+		child.postSystem(p)
 	}
 }
 
@@ -206,6 +245,9 @@ func (c *core) answerProbe(p *progressProbe) {
 
 // noteDropped records what becomes of a message in the mailbox of an actor that has stopped.
 func (c *core) noteDropped(msg any) {
+	if q, ok := msg.(*queueEnd); ok && q.after != nil {
+		q.after(0)
+	}
 	if t := c.stopWaiters; t != nil {
 		bare, _ := unwrapEnvelope(msg)
 		if _, ok := bare.(*pa.PoisonPill); ok {
@@ -233,15 +275,11 @@ func (c *core) endDrain() {
 
 func (d *drain) childrenLeftWork() bool {
 	for _, t := range d.children { // order: any of them is enough
-		select {
-		case <-t.done:
-			if t.unfinished {
-				return true
-			}
-		default: // it is not a cell, or had stopped already
+		if t.leftWork() {
+			return true
 		}
 	}
-	return false
+	return d.tree.leftWork()
 }
 
 func (c *core) reportUnfinishedChildren() {

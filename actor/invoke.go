@@ -11,7 +11,7 @@ import (
 
 // InvokeUserMessage is called by the mailbox.
 func (c *core) InvokeUserMessage(msg any) {
-	if c.phase != running || c.stopRequested || c.isDraining() && isForBehavior(msg) {
+	if c.phase != running || c.stopRequested || c.isDraining() && !c.admit(msg) {
 		c.deadLetterStopped(msg)
 		return
 	}
@@ -54,12 +54,6 @@ func (c *core) InvokeUserMessage(msg any) {
 	}
 	c.isUserMsg = false
 	c.clearCurrent()
-}
-
-// isForBehavior reports whether a message from the mailbox is a user's.
-func isForBehavior(msg any) bool {
-	bare, _ := unwrapEnvelope(msg)
-	return isUserMessage(bare)
 }
 
 func (c *core) clearCurrent() {
@@ -197,6 +191,12 @@ func (c *core) InvokeSystemMessage(msg any) {
 		c.handleDrainCheck()
 	case *queueCheck:
 		m.run()
+	case *treeCheck:
+		m.run()
+	case passEnd:
+		c.handlePassEnd()
+	case retireRequest:
+		c.retire()
 	case stopperCheck:
 		m.run(c)
 	case *progressProbe:

@@ -86,7 +86,7 @@ func (m stopperCheck) run(c *core) {
 	if typed, ok := c.h.(interface{ stopsInLeave() bool }); c.phase == stopped || c.config.isRouter || ok && !typed.stopsInLeave() {
 		return
 	}
-	waiter := &stopWaiter{ctx: m.stop.ctx, done: make(chan struct{})}
+	waiter := &stopWaiter{ctx: m.stop.ctx, done: make(chan struct{}), settled: true}
 	if _, asked := m.stop.waiters.LoadOrStore(m.root, waiter); !asked {
 		m.root.postSystem(parentsRequest{waiter})
 	}

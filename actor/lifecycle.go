@@ -98,7 +98,9 @@ func (c *core) beginRestart() {
 func (c *core) stopChildrenThenFinish() {
 	if c.x != nil && c.x.drain == nil && !c.x.children.Empty() && c.isPlannedEntityStop() {
 		c.beginDrain(drainCheckInterval)
-		c.drainChildren()
+		if c.beginTreeStop(); !c.awaitsTree() {
+			c.drainChildren()
+		}
 		return
 	}
 	c.stopChildren()
@@ -109,6 +111,9 @@ func (c *core) stopChildrenThenFinish() {
 func (c *core) stopChildren() {
 	if c.x == nil {
 		return
+	}
+	if c.awaitsTree() {
+		c.x.drain.tree.scan(c) // so that it learns which of them lose work
 	}
 	c.sys.sendAll(c.x.escalated, supervisorStopMessage)
 	for _, child := range slices.Backward(c.x.children.Values()) {

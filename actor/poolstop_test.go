@@ -21,7 +21,7 @@ func TestStopDrainsAPool(t *testing.T) {
 		"healthy":          {"wait", nil, 20},
 		"bounded":          {"wait", []actor.SpawnOption{actor.WithMailbox(mailbox.Bounded(10, mailbox.Fail))}, 20},
 		"routee restarts":  {"fail", nil, 19},
-		"routee stops":     {"stop", nil, 12},
+		"routee stops":     {"stop", nil, 20},
 		"routee escalates": {"fail", []actor.SpawnOption{escalate}, 2},
 	} {
 		t.Run(name, func(t *testing.T) {

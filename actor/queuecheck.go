@@ -73,21 +73,34 @@ func (s *System) beginChecks(skip *core, withAsks bool) (checks []*queueCheck) {
 
 // isAtRest spares most idle actors a check. Any goroutine may call it.
 func (c *core) isAtRest() bool {
-	box := acquirer(&c.box)
-	if !c.hasDefaultMailbox() {
-		box, _ = c.custom.Mailbox.(acquirer)
-	}
-	if box == nil || !box.Acquire() {
+	box := c.acquire()
+	if box == nil {
 		return false
 	}
 	defer box.Release()
 	return c.queue().UserMessageCount() == 0 && !c.stash.hasMessages() && (c.x == nil || c.x.pending.owedReplies() == 0)
 }
 
+// acquire gives the caller exclusive access to an idle actor, until it releases the result. It returns nil if it cannot.
+func (c *core) acquire() acquirer {
+	box := acquirer(&c.box)
+	if !c.hasDefaultMailbox() {
+		box, _ = c.custom.Mailbox.(acquirer)
+	}
+	if box == nil || !box.Acquire() {
+		return nil
+	}
+	return box
+}
+
+func pollInterval(waited time.Duration) time.Duration {
+	return min(waited/8+100*time.Microsecond, 10*time.Millisecond)
+}
+
 // awaitChecks returns the checks that are open when ctx ends.
 func awaitChecks(ctx context.Context, checks []*queueCheck) []*queueCheck {
 	for began := time.Now(); len(checks) > 0 && ctx.Err() == nil; {
-		time.Sleep(min(time.Since(began)/8+100*time.Microsecond, 10*time.Millisecond))
+		time.Sleep(pollInterval(time.Since(began)))
 		checks = slices.DeleteFunc(checks, func(q *queueCheck) bool {
 			if q.repeat.Swap(false) {
 				q.core.postSystem(q)
@@ -115,6 +128,7 @@ func unfinishedError(open []*queueCheck) error {
 type queueCheck struct {
 	core     *core
 	withAsks bool
+	after    func(owed int) // if set, gets the number of open asks and stashed messages once the queue is handled
 
 	busy    atomic.Bool // the actor had work
 	backlog atomic.Bool // it had more than a steady load explains
@@ -169,12 +183,14 @@ func (q *queueCheck) checkDeferred() {
 	q.asks = slices.DeleteFunc(q.asks, func(w *askWork) bool {
 		return c.x == nil || c.x.pending.byAsk[w.id] != w || !w.owesReply()
 	})
-	isEarlier := func(d delivery) bool { return d.seq <= q.lastStashed }
-	if len(q.asks) == 0 && (c.stash == nil || !slices.ContainsFunc(slices.Concat(c.stash.stashed, c.stash.replay), isEarlier)) {
+	switch owed := len(q.asks) + c.stash.countUpTo(q.lastStashed); {
+	case q.after != nil:
+		q.after(owed)
+	case owed == 0:
 		q.done.Store(true)
-		return
+	default:
+		q.busy.Store(true)
+		q.backlog.Store(true)
+		q.repeat.Store(true)
 	}
-	q.busy.Store(true)
-	q.backlog.Store(true)
-	q.repeat.Store(true)
 }

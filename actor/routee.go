@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"time"
 
@@ -18,7 +19,8 @@ type routee struct {
 	hash uint64     // its place in a consistent hash
 	load func() int // of its mailbox; nil if that cannot be seen
 	slot int        // in a pool
-	used bool       // it was given a message
+
+	retirement *retirement // nil in a group
 }
 
 // messageCounter is a mailbox of any kind.
@@ -80,7 +82,9 @@ func (s *slot) nextName(i int) string {
 
 // spawnRoutee starts the routee of an empty slot.
 func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
-	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, p.opts...)
+	shared := new(retirement)
+	retires := optionFunc(func(o *spawnConfig) { o.retirement = shared })
+	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, append(slices.Clip(p.opts), retires)...)
 	if err != nil {
 		if !errors.Is(err, ErrStopped) {
 			c.cell.core.logError("router cannot start a routee", err, "slot", i+1)
@@ -89,15 +93,16 @@ func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
 		return
 	}
 	to := newRoutee(refAs[any](ref), strconv.Itoa(i+1))
-	to.slot, p.slots[i].startedAt = i, time.Now()
+	to.slot, to.retirement, p.slots[i].startedAt = i, shared, time.Now()
 	r.add(to)
 	c.Watch(ref)
 }
 
-// replaceRoutee refills a slot at once, unless its routees keep stopping without a message.
+// replaceRoutee refills the slot of a routee that other code has stopped. It does so at once, unless its routees
+// keep stopping without a message.
 func (p *pool[M]) replaceRoutee(c *Context[any], r *router[M], old *routee) {
 	i, s := old.slot, &p.slots[old.slot]
-	if old.used || time.Since(s.startedAt) >= failureResetAfter {
+	if old.retirement.used.Load() || time.Since(s.startedAt) >= failureResetAfter {
 		s.earlyStops = 0
 	}
 	if s.earlyStops == 0 {

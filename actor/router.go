@@ -16,14 +16,15 @@ const maxPool = 1 << 24
 
 // Pool starts a router with size routees as its children. opts apply to the routees. A routee that
 // stops is replaced immediately, or with backoff if routees keep stopping before their first
-// message. A routee that fails is left to its supervisor; if that escalates, the whole pool
-// restarts.
+// message. If it has called [Context.Stop], or its supervisor has stopped it, the replacement takes over its
+// ref, mailbox and stash as in a restart, so its watchers are not notified. A routee that fails is left to its
+// supervisor; if that escalates, the whole pool restarts.
 //
 // Use the returned ref as you would a routee's: asks are forwarded, and the routee replies to the
 // caller. Messages from one sender to the same routee keep their order. A router never waits for
 // mailbox space, even for [Ref.Send]: a message that a full routee refuses becomes a dead letter.
 //
-// As with any children, [Stop] lets the routees handle their queued messages first.
+// As with any children, [Stop] lets the routees handle their queued messages first. A stopping pool refuses asks.
 //
 // Pool returns Spawn's errors, or an error for an invalid size or r.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
@@ -219,12 +220,12 @@ func (r *router[M]) route(c *Context[any], m M) {
 	}
 	i := r.strategy.pick(m, r.routees)
 	if i != toAll {
-		r.routees[i].used = true
+		r.routees[i].retirement.markUsed()
 		c.forward(r.routees[i].ref, isConcrete[M]())
 		return
 	}
 	for _, to := range r.routees {
-		to.used = true
+		to.retirement.markUsed()
 	}
 	replyTo := c.cell.core.replyTo
 	if s, ok := r.strategy.(interface{ gathers() time.Duration }); ok && !replyTo.isEmpty() {

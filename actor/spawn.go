@@ -26,7 +26,8 @@ type spawnTarget struct {
 // when its parent stops.
 //
 // Spawn returns ErrNameTaken, ErrBadName, ErrStopped if the system is closed, or a *SpawnError if
-// new or a function passed to [WithOnInit] or [WithMailbox] panics.
+// new or a function passed to [WithOnInit] or [WithMailbox] panics. It also returns a *SpawnError if the
+// behavior has a Started, Stopped or Terminated method with the wrong signature, which would never be called.
 func Spawn[M any](in Spawner, name string, new func() Behavior[M], opts ...SpawnOption) (Ref[M], error) {
 	if err := validName(name); err != nil {
 		return Ref[M]{}, err
@@ -95,7 +96,9 @@ func spawnCell[M any](s *System, id string, parent *pa.PID, new func() Behavior[
 	if err != nil {
 		return nil, &SpawnError{Name: id, Err: err}
 	}
-	checkBehavior(s, first)
+	if err := checkBehavior(s, first); err != nil {
+		return nil, &SpawnError{Name: id, Err: err}
+	}
 	c := &cell[M]{new: new, behavior: first}
 	c.ctx.cell = c
 	_, starts := first.(Starter[M])

@@ -18,7 +18,8 @@ type spawnConfig struct {
 	supervisor    Supervisor
 	childStrategy pa.SupervisorStrategy // nil: each child's own supervisor
 	isRouter      bool
-	keepRoutees   bool // the router does not watch its routees
+	keepRoutees   bool        // the router does not watch its routees
+	retirement    *retirement // nil unless the actor is a routee of a pool
 
 	receivers     []pa.ReceiverMiddleware
 	senders       []pa.SenderMiddleware

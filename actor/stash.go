@@ -93,6 +93,19 @@ func (s *stash) len() int {
 	return len(s.stashed) + len(s.replay)
 }
 
+// countUpTo counts the messages whose seq is at most last.
+func (s *stash) countUpTo(last uint64) (n int) {
+	if s == nil {
+		return 0
+	}
+	for _, d := range slices.Concat(s.stashed, s.replay) {
+		if d.seq <= last {
+			n++
+		}
+	}
+	return n
+}
+
 func (s *stash) hasMessages() bool { return s.len() > 0 }
 
 // errNoMessage is returned when there is no current message that Receive could handle later.

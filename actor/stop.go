@@ -17,11 +17,16 @@ import (
 // entity cannot be stopped this way. If this node rejoins its cluster while Stop waits for an actor
 // on another node, Stop returns [ErrRejoined]; call it again.
 //
-// The actor refuses later messages, including those of its children. If it has stashed messages, or
-// asks that wait for [Go] or [AskThen], it runs its callbacks and timers until five seconds pass in
-// which none of those is finished. Then its children stop in the same way, all at once. Stop returns an
-// error if the actor or a descendant leaves such work or queued messages unfinished. An untyped actor
-// stops its children immediately, as in protoactor.
+// An actor without children refuses later messages. One with children keeps handling messages until it and
+// all its descendants are idle, so the work that they give each other finishes, through a chain of up to 16
+// actors. Timers and messages that keep arriving or circulating do not count as work. Then its children stop,
+// all at once, and it still handles what they tell it from Stopped.
+//
+// If an actor has stashed messages, or asks that wait for [Go] or [AskThen], it runs its callbacks and timers
+// until five seconds pass in which none of those is finished. Stop returns an error if the actor or a
+// descendant leaves such work or queued messages unfinished. It also does if a parent has to refuse messages
+// because they arrive much faster than they are handled, since some may be results. An untyped actor stops its
+// children immediately, as in protoactor.
 //
 // An actor releases its address before its Stopped runs. From then on Stop waits only if given the
 // ref from Spawn. A ref from [RefOf] or [ParseRef] finds no actor.
@@ -75,10 +80,21 @@ type stopWaiter struct {
 	ctx        context.Context // the caller has given up when this is done
 	done       chan struct{}   // closed at the actor's end
 	remote     *pa.PID         // the terminationWaiter of a caller on another node, or nil
+	settled    bool            // the caller has waited for the descendants' work already
 
 	// The first waiter of the list keeps these for all. A caller may read unfinished once done is closed.
 	reached    bool // the stop request has left the mailbox, so the remaining messages came later
 	unfinished bool // work from before the request was dropped
+}
+
+// leftWork reports whether the actor has stopped with unfinished work.
+func (t *stopWaiter) leftWork() bool {
+	select {
+	case <-t.done:
+		return t.unfinished
+	default: // it is not a cell, or had stopped already
+		return false
+	}
 }
 
 // isRemoteStop reports whether a message from another node comes from [Stop].

@@ -315,9 +315,9 @@ func (s *System) supervise(parent *core, m *pa.Failure, failParent func(error)) 
 	case actionStop:
 		s.publishDirective(m, pa.StopDirective)
 		if all {
-			parent.broadcastOnce(supervisorStopMessage)()
+			parent.broadcastOnce(child.ownStop(supervisorStopMessage))()
 		} else {
-			s.sendSystem(m.Who, supervisorStopMessage)
+			s.sendSystem(m.Who, child.ownStop(supervisorStopMessage))
 		}
 	case actionEscalate:
 		failParent(fmt.Errorf("child %s failed: %w", f.Ref, f.Err))

@@ -79,7 +79,7 @@ type System struct {
 	terminated    chan struct{} // closed when Close has seen the last actor end: the pool may be gone
 	terminateOnce sync.Once
 
-	checkedBehaviors sync.Map // the set of reflect.Type that CheckBehavior has seen
+	checkedBehaviors sync.Map // the result of CheckBehavior by reflect.Type
 	propsChecked     sync.Once
 }
 

@@ -70,6 +70,7 @@ type timers struct {
 	live map[*timer]struct{}
 
 	startedTypes typeSet // of the messages that an entity's Started has scheduled; owned by the actor
+	muted        bool    // see [core.skipsTicks]; owned by the actor
 }
 
 func (s *timers) add(t *timer) {

@@ -334,7 +334,9 @@ func (b *consumer[M]) flush() {
 // Started calls the handler's Started method, if it has one.
 func (b *consumer[M]) Started(c *actor.Context[any]) error {
 	c.Self().Tell(startMarker{by: b.core})
-	c.System().ServiceHandle().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]())
+	if err := c.System().ServiceHandle().CheckBehavior(b.h, reflect.TypeFor[actor.Starter[any]](), reflect.TypeFor[actor.Stopper[any]]()); err != nil {
+		return err
+	}
 	if s, ok := b.h.(actor.Starter[any]); ok {
 		return s.Started(c)
 	}

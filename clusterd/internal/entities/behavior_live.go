@@ -33,7 +33,9 @@ func (e *liveEntity) construct(rt *Runtime) (err error) {
 		return err
 	}
 	if e.kind.Check != nil {
-		e.kind.Check(rt.sys, rt.log, e.Behavior)
+		if err := e.kind.Check(rt.sys, rt.log, e.Behavior); err != nil {
+			return err
+		}
 	}
 	if b, ok := e.Behavior.(Stateful); ok {
 		e.hasDefaults = proto.Size(b.State()) > 0

@@ -27,8 +27,8 @@ type Kind struct {
 
 	// New creates the behavior of an entity, without its state.
 	New func(id string) (*Instance, error)
-	// Check, if not nil, logs the mistakes of a new behavior.
-	Check func(sys *actor.System, log *slog.Logger, behavior any)
+	// Check, if not nil, logs the mistakes of a new behavior, and returns those with which it must not start.
+	Check func(sys *actor.System, log *slog.Logger, behavior any) error
 
 	shed              shedCounts
 	handled           atomic.Uint32           // counts messages other than starts, timers and sends

@@ -10,7 +10,8 @@ import (
 // those of the optional interfaces, must not block.
 //
 // A behavior should also implement [Stateful] or [Sourced]. Otherwise none of its fields are stored.
-// That is logged, as is a method whose signature nearly matches an optional interface.
+// That is logged, as is a method whose signature nearly matches an optional interface. With a mistyped Started,
+// the entity fails to start.
 type Behavior[M any] interface {
 	// Receive handles a message. If it returns an error, panics or calls runtime.Goexit, its changes
 	// are discarded and the caller receives a *actor.Failure. Without a caller the message becomes a

@@ -64,6 +64,12 @@ func TestNearlyRightBehaviorIsReported(t *testing.T) {
 				for _, id := range []string{"a", "b"} {
 					durable.Ref(k.Node(1), kind, id).Tell(wrapperspb.Int64(0))
 				}
+				if name == "Started" {
+					ask := durable.Ref(k.Node(1), kind, "a").With(wrapperspb.Int64(0)).Within(time.Minute)
+					if _, err := actor.Ask[any](k.T.Context(), ask); err == nil || !strings.Contains(err.Error(), c.want) {
+						k.T.Errorf("got %v, want an error that names the method", err)
+					}
+				}
 				if time.Sleep(time.Second); c.want != "" {
 					log.wantOne(k.T, "behavior=", c.want)
 				} else if lines := log.with("behavior="); len(lines) > 0 {
@@ -100,11 +106,11 @@ func TestNearlyRightPlainBehaviorIsReported(t *testing.T) {
 			for method, b := range behaviors {
 				if asEntity || method == "Snapshot" {
 					sharding.Ref(k.Node(1), kind, method).Tell("")
-				} else if _, err := actor.Spawn(k.Node(1).System(), "", func() actor.Behavior[string] { return b }); err != nil {
-					k.T.Fatal(err)
+				} else if _, err := actor.Spawn(k.Node(1).System(), "", func() actor.Behavior[string] { return b }); err == nil {
+					k.T.Errorf("the actor with a wrong %s was spawned", method)
 				}
 				time.Sleep(time.Second)
-				log.wantOne(k.T, "method "+method+" is func")
+				log.wantOne(k.T, "behavior=", "method "+method+" is func")
 			}
 			if lines := log.with("behavior="); len(lines) != len(behaviors) {
 				k.T.Errorf("got the warnings %v, want one for each behavior", lines)

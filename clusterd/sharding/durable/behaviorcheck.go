@@ -12,15 +12,17 @@ import (
 // behaviorChecker checks the behaviors of one kind.
 type behaviorChecker struct {
 	kind    string
-	checked sync.Map // the set of reflect.Type that check has seen
+	checked sync.Map // the result of check by reflect.Type
 }
 
 // check warns about a behavior that compiles, but would not be stored or started as its
-// author expects. Each type is checked once per kind. It calls State, so the caller guards it.
-func (c *behaviorChecker) check(sys *actor.System, log *slog.Logger, behavior any) {
+// author expects. A mistyped Started is an error. Each type is checked once per kind. It calls State, so the caller
+// guards it.
+func (c *behaviorChecker) check(sys *actor.System, log *slog.Logger, behavior any) error {
 	t := reflect.TypeOf(behavior)
-	if _, checked := c.checked.LoadOrStore(t, struct{}{}); checked {
-		return
+	if known, checked := c.checked.Load(t); checked {
+		err, _ := known.(error)
+		return err
 	}
 	optional := []reflect.Type{reflect.TypeFor[Starter]()}
 	switch b := behavior.(type) {
@@ -35,5 +37,7 @@ func (c *behaviorChecker) check(sys *actor.System, log *slog.Logger, behavior an
 		log.Warn("durable behavior is neither Stateful nor Sourced, so its fields are not stored", "kind", c.kind, "behavior", t.String(),
 			"remedy", "if it needs no state, let State return new(emptypb.Empty)")
 	}
-	sys.ServiceHandle().CheckBehavior(behavior, optional...)
+	err := sys.ServiceHandle().CheckBehavior(behavior, optional...)
+	c.checked.Store(t, err)
+	return err
 }

@@ -98,8 +98,11 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 		}
 	}
 	b.entity.queue.slot.host.noteBehavior(b.user)
-	c.System().ServiceHandle().CheckBehavior(b.user, reflect.TypeFor[mover](),
-		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]())
+	if err := c.System().ServiceHandle().CheckBehavior(b.user, reflect.TypeFor[mover](),
+		reflect.TypeFor[actor.Starter[M]](), reflect.TypeFor[actor.Stopper[M]](), reflect.TypeFor[actor.Watcher[M]]()); err != nil {
+		b.user = nil
+		return err
+	}
 	var afterStarted func()
 	if s := b.entity.queue.saver; s != nil {
 		var err error
