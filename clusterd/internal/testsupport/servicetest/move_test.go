@@ -157,8 +157,9 @@ func TestLeaveEndsAsksThatStayBehind(t *testing.T) {
 	for name, c := range map[string]struct {
 		receive  func(*actor.Context[int], workers)
 		answered bool
+		tooSlow  bool // the work needs more than the time of the leave
 	}{
-		"a worker of the node": {receive: func(c *actor.Context[int], w workers) { c.Forward(w.local) }},
+		"a worker of the node": {tooSlow: true, receive: func(c *actor.Context[int], w workers) { c.Forward(w.local) }},
 		"a Replier":            {receive: func(c *actor.Context[int], _ workers) { c.Replier() }},
 		"work that ignores its context": {receive: func(c *actor.Context[int], _ workers) {
 			c.Replier()
@@ -193,8 +194,8 @@ func TestLeaveEndsAsksThatStayBehind(t *testing.T) {
 					}
 				}
 				time.Sleep(100 * time.Millisecond)
-				if err := k.Node(3).Close(); err != nil {
-					k.T.Error(err)
+				if err := k.Node(3).Close(); (err != nil) != c.tooSlow || errors.Is(err, context.DeadlineExceeded) {
+					k.T.Errorf("Close returned %v, want an error about unfinished work: %v", err, c.tooSlow)
 				}
 				for _, reply := range replies {
 					if _, err := reply.Result(); err != nil && (c.answered || !errors.Is(err, actor.ErrNodeRemoved)) {

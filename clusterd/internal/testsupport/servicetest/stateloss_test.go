@@ -98,6 +98,13 @@ func runUntilStopped(n *clusterd.Node) error {
 	return n.Run(ctx)
 }
 
+// closeWithLoss closes node 1, which has a gauge that cannot move.
+func closeWithLoss(k *clustertest.Kit) {
+	if err := k.Node(1).Close(); !strings.Contains(fmt.Sprint(err), "Snapshot failed") {
+		k.T.Errorf("Close returned %v, want the lost state", err)
+	}
+}
+
 func TestRunReportsAFailedSnapshot(t *testing.T) {
 	var log warnings
 	clustertest.Run(t, 2, log.nodes(sharding.Host(gauges)), func(k *clustertest.Kit) {
@@ -138,7 +145,7 @@ func TestLeaveReportsAFailedSnapshotIfAnotherHostStays(t *testing.T) {
 		stop             func(*clustertest.Kit)
 		wantErr, wantLog bool
 	}{
-		{"Close", 2, closeFirst, true, true},
+		{"Close", 2, closeWithLoss, true, true},
 		{"pandoctl leave", 2, command("/leave"), true, true},
 		{"pandoctl shutdown", 2, command("/shutdown"), false, false},
 		{"the last host", 1, closeFirst, false, true},
@@ -178,7 +185,7 @@ func TestFailedSnapshotsObeyTheLimitsOfTheLog(t *testing.T) {
 		for _, id := range idsOn(k, 1, "gauge", 100) {
 			mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "cycle")
 		}
-		closeNode(k, 1)
+		closeWithLoss(k)
 		if each, sum := log.with("entity moved without its state"), log.with("count=100"); len(each) != proclimit.Burst || len(sum) != 1 {
 			k.T.Errorf("got %d lines for single entities and %d with their count, want %d and 1", len(each), len(sum), proclimit.Burst)
 		}
