@@ -121,7 +121,7 @@ func (v *supervision) recordFailure(f Fault) Fault {
 	}
 	f.history = append(v.last.history, runInterval{v.runningSince, now})
 	if n := len(f.history) - maxHistory; n > 0 {
-		f.history = append([]runInterval(nil), f.history[n:]...)
+		f.history = f.history[n:] // successive faults share the array, since entries are only appended
 	}
 	v.last = f
 	return f
