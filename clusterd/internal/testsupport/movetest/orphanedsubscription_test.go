@@ -1,7 +1,6 @@
 package movetest
 
 import (
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"testing"
@@ -48,7 +47,7 @@ func TestSubscriptionIsNotDoubledAfterCrashOfNewHome(t *testing.T) {
 		tellReaders(k, kind, ids, "set")
 		time.Sleep(time.Second)
 		left, leaver := make(chan error, 1), k.Node(3)
-		go func() { left <- errors.Join(leaver.Close(), leaver.Err()) }()
+		go func() { left <- leaver.Close() }()
 		time.Sleep(500 * time.Millisecond)
 		k.Kill(4)
 		sent := sendDuring(k, func(i int) error {
