@@ -39,11 +39,14 @@ func runningClickers(k *clustertest.Kit, node int) int {
 func TestLeaveUsesEveryHostWithRoom(t *testing.T) {
 	for name, versions := range map[string][]string{"one version": {"a", "a", "a", "a"}, "only an older version has room": {"a", "a", "b", "b"}} {
 		t.Run(name, func(t *testing.T) {
-			clustertest.Run(t, 4, func(i int) clusterd.Config {
+			clustertest.Run(t, 2, func(i int) clusterd.Config {
 				cfg := hostClickers(i)
 				cfg.Version = versions[i-1]
 				return cfg
 			}, func(k *clustertest.Kit) {
+				time.Sleep(time.Second) // hosts of the newer version would get all slots that have no home yet
+				k.Add()
+				k.Add()
 				ids := clickersOn(k, 2, 100)
 				wantClicks(k, ids, 1)
 				fillMemory(k, 3, 90)
