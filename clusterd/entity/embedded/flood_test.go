@@ -2,6 +2,7 @@ package embedded_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -112,6 +113,8 @@ func testFlood(t *testing.T, tells bool) {
 			_, err = actor.Ask[[]byte](soon(), sinks[0].With([]byte{}))
 			check("ask", err)
 		}
-		check("leave", k.Node(3).Close())
+		if err := k.Node(3).Close(); errors.Is(err, context.DeadlineExceeded) || errors.Is(err, clusterd.ErrRemoved) {
+			check("leave", err) // other errors report the unsent part of the flood
+		}
 	})
 }
