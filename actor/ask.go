@@ -67,7 +67,7 @@ func (e *Envelope) startAsk(ctx context.Context, header map[string]string) (corr
 	if timeout == 0 {
 		timeout = forever
 	}
-	corr, err = a.add(pendingAsk{askTarget: askTarget{to: e.to}, replyCh: replyCh}, timeout)
+	corr, err = a.add(pendingAsk{to: e.to, replyCh: replyCh}, timeout)
 	if err != nil {
 		return 0, nil, e.askError(err)
 	}
@@ -277,7 +277,7 @@ func (a *askContinuation) run() {
 // addAsk registers an ask of this actor. The callback runs in the actor.
 func (c *core) addAsk(to *pa.PID, d time.Duration, callback func(answer any)) (uint64, error) {
 	a := &askContinuation{core: c, gen: c.gen, corr: c.askTag(), callback: callback}
-	corr, err := c.sys.asks.add(pendingAsk{askTarget: askTarget{to: to}, continuation: a}, d)
+	corr, err := c.sys.asks.add(pendingAsk{to: to, continuation: a}, d)
 	if err != nil {
 		return 0, err
 	}

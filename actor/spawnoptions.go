@@ -2,6 +2,7 @@ package actor
 
 import (
 	"context"
+	"slices"
 
 	pa "github.com/asynkron/protoactor-go/actor"
 
@@ -133,8 +134,8 @@ func (p *spawnConfig) buildChains(s *System) {
 
 // chain puts wrappers around a function, the first outermost.
 func chain[W ~func(F) F, F any](all []W, inner F) F {
-	for i := len(all) - 1; i >= 0; i-- {
-		inner = all[i](inner)
+	for _, a := range slices.Backward(all) {
+		inner = a(inner)
 	}
 	return inner
 }

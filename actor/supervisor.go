@@ -2,6 +2,7 @@ package actor
 
 import (
 	"math/rand/v2"
+	"slices"
 	"time"
 )
 
@@ -56,9 +57,9 @@ func (f Fault) Within(d time.Duration) int {
 // Streak returns the number of failures, including this one, since the actor last ran without
 // failing for the duration calm. The result is capped at 256.
 func (f Fault) Streak(calm time.Duration) (n int) {
-	for i := len(f.history) - 1; i >= 0; i-- {
+	for _, l := range slices.Backward(f.history) {
 		n++
-		if l := f.history[i]; l.startedAt.IsZero() || l.failedAt.Sub(l.startedAt) >= calm {
+		if l.startedAt.IsZero() || l.failedAt.Sub(l.startedAt) >= calm {
 			break
 		}
 	}

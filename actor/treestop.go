@@ -137,7 +137,7 @@ func (t *treeStop) noteWork(c *core) { t.workers.Add(maphash.Comparable(workerSe
 
 func (t *treeStop) check(c *core) {
 	t.open.Add(1)
-	q := &treeCheck{queueCheck: queueCheck{core: c, withAsks: true}, tree: t, owed: math.MaxInt}
+	q := &treeCheck{core: c, withAsks: true, tree: t, owed: math.MaxInt}
 	q.after = q.proceed
 	c.postSystem(q)
 }

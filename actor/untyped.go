@@ -37,7 +37,7 @@ func CellFunc(f pa.ReceiveFunc, opts ...SpawnOption) *pa.Props {
 var errNilActor = errors.New("the producer returned nil")
 
 func (s *System) spawnUntyped(id string, parent *pa.PID, producer pa.ProducerWithActorSystem, p *spawnConfig) (*pa.PID, error) {
-	c := &untypedCell{core: core{sys: s}, producer: producer}
+	c := &untypedCell{sys: s, producer: producer}
 	if s.isRegistered(id) {
 		return s.proto.NewLocalPID(id), pa.ErrNameExists
 	}

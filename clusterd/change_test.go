@@ -36,7 +36,7 @@ func TestNextDowningPreventsSplitBrain(t *testing.T) {
 	var members []member.Entry
 	for i := range 5 {
 		members = append(members, member.Entry{
-			Node: member.Node{Address: fmt.Sprintf("n%d:1", i), UID: 1}, Status: member.Up, UpNumber: uint64(5 - i),
+			Address: fmt.Sprintf("n%d:1", i), UID: 1, Status: member.Up, UpNumber: uint64(5 - i),
 		})
 	}
 	side := func(s downing.Strategy, mask int) bool {

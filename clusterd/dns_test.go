@@ -99,7 +99,7 @@ func (c *pods) formed() []*Node {
 func (c *pods) await(limit time.Duration, nodes ...*Node) {
 	c.t.Helper()
 	end := time.Now().Add(limit)
-	for i := 0; i < len(nodes); i++ {
+	for i := range nodes {
 		for nodes[i].Healthy() != nil || len(nodes[i].View().Members) != len(nodes) {
 			if time.Now().After(end) {
 				c.t.Fatalf("after %s, pod %d has %d members: %v\n%s", limit, i, len(nodes[i].View().Members), nodes[i].Healthy(), &c.log)

@@ -27,7 +27,7 @@ func TestLeaseConfig(t *testing.T) {
 		{"no lease", downing.LeaseMajority{}, "requires a lease store"},
 		{"pointer without a store", &lease.Majority{}, "without a Store"},
 		{"pointer without a lease", &downing.LeaseMajority{}, "requires a lease store"},
-		{"too short", lease.Majority{LeaseMajority: downing.LeaseMajority{TTL: time.Second}, Store: slowStore{}}, "at least Timing.LeaseFor"},
+		{"too short", lease.Majority{TTL: time.Second, Store: slowStore{}}, "at least Timing.LeaseFor"},
 	} {
 		cfg := Config{Name: "x", Listen: "127.0.0.1:0", Seeds: []string{"127.0.0.1:1"}, Downing: c.s}
 		err := cfg.validate()
@@ -108,7 +108,7 @@ func TestLateClaimIsGivenBack(t *testing.T) {
 			nodeTest(t, func(t *testing.T, c *cluster) {
 				store := &lateStore{Store: lease.New(file), gate: make(chan struct{})}
 				cfg := c.config("a:1")
-				cfg.Seeds, cfg.Downing = []string{"a:1"}, lease.Majority{LeaseMajority: downing.LeaseMajority{TTL: ttl}, Store: store}
+				cfg.Seeds, cfg.Downing = []string{"a:1"}, lease.Majority{TTL: ttl, Store: store}
 				n := c.start(cfg)
 				c.eventually("a claim", func() bool { return store.asked.Load() > 0 })
 				time.Sleep(waits)

@@ -20,7 +20,6 @@ import (
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/node/leavetime"
 	"github.com/pando-go/pando/clusterd/internal/primitives/inbox"
@@ -244,12 +243,14 @@ func newNode(cfg Config, ln net.Listener) (*Node, error) {
 		log:          proclimit.Logger(cfg.Logger).With("node", address),
 		inbox:        newInbox(),
 		clock:        newClock(),
-		installed:    installed{serviceMeta: map[string]string{}},
-		loopState:    loopState{rng: newRand()},
-		readiness:    readiness{up: make(chan struct{}), ready: make(chan struct{})},
-		stopState: stopState{
-			leaveCalled: make(chan struct{}), halt: make(chan struct{}), loopDone: make(chan struct{}), done: make(chan struct{}),
-		},
+		serviceMeta:  map[string]string{},
+		rng:          newRand(),
+		up:           make(chan struct{}),
+		ready:        make(chan struct{}),
+		leaveCalled:  make(chan struct{}),
+		halt:         make(chan struct{}),
+		loopDone:     make(chan struct{}),
+		done:         make(chan struct{}),
 	}
 	n.fence = &fence{clock: n.clock}
 	uid := member.NextUID(time.Now(), 0, n.rng.Uint64())
@@ -340,11 +341,9 @@ func (n *Node) newCore(self member.Node, former core.RejoinState) (*core.Core, e
 	}
 	info.Finalized = n.required.Load()
 	return core.New(core.Config{
-		Config: membership.Config{
-			Self: self, Info: info, Rand: n.rng, Timing: cfg.timing(), Downing: cfg.downing(),
-			MinMembers: cfg.MinMembers, MinByRole: cfg.MinByRole, Gossip: cfg.Gossip, Fanout: cfg.GossipFanout,
-			FinalizeUpgrades: cfg.FinalizeUpgrades,
-		},
+		Self: self, Info: info, Rand: n.rng, Timing: cfg.timing(), Downing: cfg.downing(),
+		MinMembers: cfg.MinMembers, MinByRole: cfg.MinByRole, Gossip: cfg.Gossip, Fanout: cfg.GossipFanout,
+		FinalizeUpgrades: cfg.FinalizeUpgrades,
 		Join: seedjoin.Config{
 			Name: cfg.Name, Stores: n.stores, Settings: settings, Versions: n.versions(),
 			Seeds: cfg.Seeds, Symmetric: cfg.Symmetric || cfg.Discovery.Source != nil, Expect: cfg.Expect,

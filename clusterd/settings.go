@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd/engine"
 	"github.com/pando-go/pando/seedjoin"
@@ -53,9 +54,10 @@ func (c *Config) safetySettings() []seedjoin.Setting {
 
 // minimums is MinMembers and MinByRole as text: "3 store:2".
 func (c *Config) minimums() string {
-	text := fmt.Sprint(max(1, c.MinMembers))
+	var text strings.Builder
+	fmt.Fprint(&text, max(1, c.MinMembers))
 	for _, role := range slices.Sorted(maps.Keys(c.MinByRole)) {
-		text += fmt.Sprintf(" %s:%d", role, c.MinByRole[role])
+		fmt.Fprintf(&text, " %s:%d", role, c.MinByRole[role])
 	}
-	return text
+	return text.String()
 }

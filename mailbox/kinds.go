@@ -23,7 +23,7 @@ func newProducer(own func(*wiring)) Producer {
 	}
 }
 
-func newPaddedBox(w *wiring) *Box { return &(&paddedBox{Box: Box{wiring: w}}).Box }
+func newPaddedBox(w *wiring) *Box { return &(&paddedBox{wiring: w}).Box }
 
 // Unbounded makes FIFO mailboxes without a limit. An idle mailbox holds no buffer.
 func Unbounded() Producer { return newProducer(nil) }

@@ -164,8 +164,8 @@ func newRemote(sys system, self Node, ln net.Listener, cfg Config, creds credent
 		done:         make(chan struct{}),
 		services:     make(map[string]Service),
 		codecs:       codecs{list: cfg.Codecs, sys: sys},
-		knownPeers:   knownPeers{peers: make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64},
-		inboundConns: inboundConns{conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts)},
+		peers:        make(map[string]*peer), aliases: make(map[*peer]struct{}), tombstones: make(map[string]tombstone), sweepAt: 64,
+		conns: make(map[net.Conn]connClass), perTunnel: make(map[net.Conn]int), perHost: make(map[string]*hostCounts),
 	}
 	sys.SetCodec(r.codecs.checkType, r.codecs.encode, func(typ string, data []byte) (any, error) { return r.codecs.decoder(typ)(data, false) })
 	r.services[removalsService] = Service{Receive: r.handleRemoval, Failed: r.retryRemoval}

@@ -22,7 +22,7 @@ func decodePlain(data []byte, s *schema, v reflect.Value) (rest []byte, ok bool)
 	if s.isAllOpaque() {
 		return nil, false
 	}
-	d := decoder{lexer: lexer{data: data}, budget: newBudget(len(data)), maxDepth: shallowDepth}
+	d := decoder{data: data, budget: newBudget(len(data)), maxDepth: shallowDepth}
 	ok = d.value(s, v, 0) && d.atEnd()
 	return d.rest, ok
 }

@@ -25,7 +25,7 @@ func GivesUp(t reflect.Type, data []byte) bool {
 
 // DecodeShallow decodes up to ShallowDepth, and returns how many bytes it has read.
 func DecodeShallow(t reflect.Type, data []byte) (read int, ok bool) {
-	d := decoder{lexer: lexer{data: data}, budget: newBudget(len(data)), maxDepth: shallowDepth}
+	d := decoder{data: data, budget: newBudget(len(data)), maxDepth: shallowDepth}
 	ok = d.value(schemaOf(t), reflect.New(t).Elem(), 0)
 	return d.pos, ok
 }

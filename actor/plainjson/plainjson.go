@@ -64,7 +64,7 @@ func Append(b []byte, v any) ([]byte, error) {
 // lacking.
 func Unmarshal(data []byte, v any) (dropped string, err error) {
 	p := reflect.ValueOf(v)
-	d := decoder{lexer: lexer{data: data, extended: true}, budget: budget{limit: math.MaxInt64}, maxDepth: maxDepth}
+	d := decoder{data: data, extended: true, limit: math.MaxInt64, maxDepth: maxDepth}
 	if d.value(schemaOf(p.Type().Elem()), p.Elem(), 0) && d.atEnd() {
 		return d.dropped, nil
 	}

@@ -3,6 +3,7 @@ package admin
 import (
 	"fmt"
 	"net/http"
+	"strings"
 
 	"github.com/pando-go/pando/clusterd/internal/operations/clusterbackup"
 	"github.com/pando-go/pando/clusterd/internal/operations/inspect/adminapi"
@@ -43,12 +44,13 @@ func (h *Handler) backupCluster(w http.ResponseWriter, r *http.Request, agent *c
 }
 
 func describeBackup(plan clusterbackup.Plan) string {
-	text := fmt.Sprintf("back up the stored entities of %d nodes, and %d registered stores", len(plan.Shares), len(plan.Stores))
+	var text strings.Builder
+	fmt.Fprintf(&text, "back up the stored entities of %d nodes, and %d registered stores", len(plan.Shares), len(plan.Stores))
 	for _, a := range plan.Absent {
-		text += fmt.Sprintf("; %s is left out because %s", a.Node, a.Reason)
+		fmt.Fprintf(&text, "; %s is left out because %s", a.Node, a.Reason)
 	}
 	if plan.External != "" {
-		text += fmt.Sprintf("; the entities in %s are not included", plan.External)
+		fmt.Fprintf(&text, "; the entities in %s are not included", plan.External)
 	}
-	return text
+	return text.String()
 }

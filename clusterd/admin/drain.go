@@ -125,11 +125,12 @@ func (h *Handler) mayHaveReplicas() bool {
 }
 
 func describeDrain(n *clusterd.Node, parts []drainPart) string {
-	text := n.Self().Address
+	var text strings.Builder
+	text.WriteString(n.Self().Address)
 	for _, p := range parts {
-		text += fmt.Sprintf(" copies its replicas of %d %s to other nodes,", p.Left, p.name)
+		fmt.Fprintf(&text, " copies its replicas of %d %s to other nodes,", p.Left, p.name)
 	}
-	return text + " hands off its entities, leaves the cluster and stops"
+	return text.String() + " hands off its entities, leaves the cluster and stops"
 }
 
 func (h *Handler) extendDrain(r *http.Request, parts []drainPart, lifetime time.Duration) {

@@ -14,7 +14,7 @@ func TestReasonsStayShort(t *testing.T) {
 	var s clusterd.Snapshot
 	for i := range 100 {
 		s.Members = append(s.Members, clusterd.Member{
-			Node: member.Node{Address: fmt.Sprintf("node%d.example.org:7001", i)}, Status: member.Up,
+			Address: fmt.Sprintf("node%d.example.org:7001", i), Status: member.Up,
 		})
 	}
 	for _, address := range []string{s.Members[0].Address, "another:1"} {

@@ -33,7 +33,7 @@ func Listen[M any](ctx context.Context, c *Client, t pubsub.Topic[M], opts ...pu
 		JSON:    isJSON(t),
 		Stopped: errClosed,
 		Subscribe: func(who actor.Ref[any]) (err error) {
-			interrupted, err = c.subscribeConfirmed(ctx, confirmation{subscription: subscription{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}}, who.PID())
+			interrupted, err = c.subscribeConfirmed(ctx, confirmation{Topic: t.Name(), Group: pubsub.GroupOf(opts...)}, who.PID())
 			return err
 		},
 		Interrupted: func() context.Context { return interrupted },

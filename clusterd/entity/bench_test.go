@@ -21,7 +21,7 @@ func BenchmarkCall(b *testing.B) {
 
 func benchmarkShard(b *testing.B, call func(s *shard, id string) error) {
 	const count = 10_000
-	s := &shard{user: user{TB: b}}
+	s := &shard{TB: b}
 	s.install(shardstate.New(0, slots.Count), program())
 	defer s.sys.Close(context.Background())
 	defer s.rt.Stop()

@@ -230,7 +230,7 @@ func TestConcurrentCallsWithLargeReplies(t *testing.T) {
 		return make([]byte, size*3/4), nil
 	})
 	synctest.Test(t, func(t *testing.T) {
-		s := &shard{user: user{TB: t}}
+		s := &shard{TB: t}
 		s.cfg.IgnoreMissingTypes = true // the shard with the recorded types does not exist
 		s.start(shardstate.New(0, slots.Count), []entity.Handler{handler}, func(b *backend) { b.shards = 256 })
 		defer s.stop()

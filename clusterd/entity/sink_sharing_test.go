@@ -28,7 +28,7 @@ type sharedSink struct {
 
 func newSharedSink() *sharedSink {
 	slow := func() (time.Duration, error) { return 50 * time.Millisecond, nil }
-	return &sharedSink{memorySink: memorySink{connections: 4, fault: slow}, journal: newJournal()}
+	return &sharedSink{connections: 4, fault: slow, journal: newJournal()}
 }
 
 // run passes the value of each event to handle, which may be nil.

@@ -72,7 +72,7 @@ func runFleet(t *testing.T, n int, service func(store.Store) clusterd.Service, t
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		if f.disks[i] == nil {
-			f.disks[i] = &slowCopies{Memory: store.Memory{Fault: f.awaitCheck}}
+			f.disks[i] = &slowCopies{Fault: f.awaitCheck}
 		}
 		cfg := clusterd.Config{Services: []clusterd.Service{service(f.disks[i])}, Logger: slog.New(slog.DiscardHandler)}
 		if i > n {

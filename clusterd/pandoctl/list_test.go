@@ -87,7 +87,7 @@ func TestSystemStoredDataOnPostgres(t *testing.T) {
 }
 
 func testStoredData(t *testing.T, backend func() entity.Backend) {
-	w := &workshop{console: console{T: t}, backend: backend}
+	w := &workshop{T: t, backend: backend}
 	w.deploy(append(w.handlers(),
 		polls.Allow(func(*entity.View[wrapperspb.StringValue]) error { return nil }, pollStore, pollRefuse),
 		pollStore.Handle(storeParts),

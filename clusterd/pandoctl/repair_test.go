@@ -148,7 +148,7 @@ func TestSystemRepairsOnPostgres(t *testing.T) {
 }
 
 func testRepairs(t *testing.T, backend func() entity.Backend) {
-	w := &workshop{console: console{T: t}, backend: backend}
+	w := &workshop{T: t, backend: backend}
 	w.deploy(w.handlers()...)
 	w.testMistakes()
 	w.testEditors()

@@ -14,7 +14,7 @@ func (h *mediator) Open(s topics.Subscription) (topics.Outlet, error) {
 	if err := topicname.Check(s.Topic, s.Group); err != nil {
 		return nil, err
 	}
-	o := &outlet{subscription: subscription{topic: s.Topic, group: s.Group}, to: s.To, drain: s.Drain, endsIfMissed: true}
+	o := &outlet{topic: s.Topic, group: s.Group, to: s.To, drain: s.Drain, endsIfMissed: true}
 	o.binding.Store(&binding{})
 	var former *pa.PID
 	if s.FormerNode != "" {

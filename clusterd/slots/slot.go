@@ -11,11 +11,10 @@ func Of(key string) uint16 { return crc16(hashTag(key)) % Count }
 // hashTag returns the part of a key that decides its slot: what stands between the
 // first "{" and the first "}" after it, if that is not empty; else all of it.
 func hashTag(key string) string {
-	open := strings.IndexByte(key, '{')
-	if open < 0 {
+	_, rest, ok := strings.Cut(key, "{")
+	if !ok {
 		return key
 	}
-	rest := key[open+1:]
 	if end := strings.IndexByte(rest, '}'); end > 0 {
 		return rest[:end]
 	}

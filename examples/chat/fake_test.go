@@ -52,7 +52,7 @@ func (f *fakeCluster) Events(ctx context.Context) iter.Seq[clusterd.Event] {
 // upMember is a member with a page.
 func upMember(address, page string, number uint64) clusterd.Member {
 	return clusterd.Member{
-		Node:   member.Node{Address: address, UID: 0xAB00 + number},
+		Address: address, UID: 0xAB00 + number,
 		Status: member.Up, Reachable: true, UpNumber: number,
 		Info: member.Info{Meta: []member.Pair{{Key: metaHTTP, Value: page}}},
 	}

@@ -204,11 +204,12 @@ func (s *schema) objects() (all []schemaObject) {
 	set := s.keyspaces()
 	for _, name := range set.names() {
 		k := set[name]
-		text := fmt.Sprintln(name, k.Generation, k.Volatile)
+		var text strings.Builder
+		text.WriteString(fmt.Sprintln(name, k.Generation, k.Volatile))
 		for _, key := range slices.Sorted(maps.Keys(k.Replication)) {
-			text += fmt.Sprintln(key, k.Replication[key])
+			text.WriteString(fmt.Sprintln(key, k.Replication[key]))
 		}
-		all = append(all, schemaObject{native.SchemaChange{Keyspace: name}, text})
+		all = append(all, schemaObject{native.SchemaChange{Keyspace: name}, text.String()})
 	}
 	for _, t := range s.tablesIn(set) {
 		all = append(all, schemaObject{native.SchemaChange{Keyspace: t.keyspace, Table: t.name}, fmt.Sprintln(t.id, t.ttl, t.comment)})

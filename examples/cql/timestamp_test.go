@@ -125,7 +125,7 @@ func TestPermanentTombstones(t *testing.T) {
 			if err != nil {
 				k.T.Fatal(err)
 			}
-			longAgo := &request{Params: native.Params{Level: native.One}, now: time.Now().Add(-2 * gcGrace)}
+			longAgo := &request{Level: native.One, now: time.Now().Add(-2 * gcGrace)}
 			if _, err := deletion.run(k.T.Context(), srv, longAgo); err != nil {
 				k.T.Fatal(err)
 			}

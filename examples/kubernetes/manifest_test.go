@@ -49,7 +49,7 @@ func documents(t *testing.T, file string) (all []document) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, part := range strings.Split(string(text), "\n---\n") {
+	for part := range strings.SplitSeq(string(text), "\n---\n") {
 		d := document{text: []byte(part)}
 		if err := yaml.Unmarshal(d.text, &d); err != nil {
 			t.Fatal(err)

@@ -65,7 +65,7 @@ func TestPassword(t *testing.T) {
 // redis-cli takes a certificate for its own authority only if it has signed itself.
 func TestCommandForACertificateOfAnAuthority(t *testing.T) {
 	cert, key := proctest.Certificate(t)
-	as := credentials{access: access{cert: cert, key: key}}
+	as := credentials{cert: cert, key: key}
 	if got, want := as.redisCLIFlags(), " --tls --cacert "+cert; got != want {
 		t.Errorf("signed by itself: got %q, want %q", got, want)
 	}

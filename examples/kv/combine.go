@@ -63,7 +63,7 @@ func (c *combiner) run(to backend, slot uint16, args [][]byte, resp3 bool) batch
 		b.answered.Wait()
 		return batch{answers: b.answers, fault: b.fault, taken: place}
 	}
-	b := &sharedBatch{batch: batch{slot: slot, msg: &kvpb.Batch{Resp3: resp3}}}
+	b := &sharedBatch{slot: slot, msg: &kvpb.Batch{Resp3: resp3}}
 	b.answered.Add(1)
 	defer b.answered.Done()
 	b.add(args)

@@ -139,13 +139,14 @@ func (d *document) add(s signature, success content) *operation {
 var wordPattern = regexp.MustCompile(`[A-Za-z0-9]+`)
 
 func (d *document) newOperationID(p pattern) string {
-	base := strings.ToLower(p.method)
+	var base strings.Builder
+	base.WriteString(strings.ToLower(p.method))
 	for _, word := range wordPattern.FindAllString(strings.ReplaceAll(p.path, "{", "by "), -1) {
-		base += strings.ToUpper(word[:1]) + word[1:]
+		base.WriteString(strings.ToUpper(word[:1]) + word[1:])
 	}
-	id := base
+	id := base.String()
 	for n := 2; d.ids[id]; n++ {
-		id = base + strconv.Itoa(n)
+		id = base.String() + strconv.Itoa(n)
 	}
 	d.ids[id] = true
 	return id

@@ -48,7 +48,7 @@ func newManualShard(t *testing.T) *shardActor {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { sys.Close(context.Background()) })
-	rt, err := New(testConfig(sys), &manualBackend{Alone: Alone{replica: new(wholeReplica)}})
+	rt, err := New(testConfig(sys), &manualBackend{replica: new(wholeReplica)})
 	if err != nil {
 		t.Fatal(err)
 	}

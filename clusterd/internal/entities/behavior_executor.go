@@ -171,7 +171,7 @@ func (x *behaviorExecutor) entity(m *call) *liveEntity {
 	key, now := m.key(), time.Now()
 	e := x.live.use(key, now)
 	if e == nil {
-		e = &liveEntity{entity: entity{key: key, kind: m.kind, rec: x.run.state.Get(key).Clone()}, usedAt: now}
+		e = &liveEntity{key: key, kind: m.kind, rec: x.run.state.Get(key).Clone(), usedAt: now}
 		x.live.add(e)
 		x.invoker.newBehavior(e)
 		x.live.passivateExcess()

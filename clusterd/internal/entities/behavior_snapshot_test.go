@@ -45,12 +45,12 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(1, 2))
 	k := shardstate.Key{Kind: "pile", ID: "a"}
 	follower := shardstate.New(0, slots.Count)
-	e := &liveEntity{entity: entity{kind: &Kind{SnapshotEvery: 4}, key: k}, Instance: &Instance{Behavior: &pile{}}}
+	e := &liveEntity{kind: &Kind{SnapshotEvery: 4}, key: k, Instance: &Instance{Behavior: &pile{}}}
 	var want []byte
 	seq, folds, most := uint64(0), 0, 0
 	for i := range 300 {
 		if rnd.IntN(50) == 0 { // it starts anew where the follower is
-			e = &liveEntity{entity: entity{kind: e.kind, key: k, rec: follower.Get(k).Clone()}, Instance: &Instance{Behavior: &pile{}}}
+			e = &liveEntity{kind: e.kind, key: k, rec: follower.Get(k).Clone(), Instance: &Instance{Behavior: &pile{}}}
 			if err := loadBehavior(e.rec, e.Behavior); err != nil {
 				t.Fatal(err)
 			}
@@ -111,7 +111,7 @@ func TestLargeSnapshotGoesInParts(t *testing.T) {
 func TestGrowingEntityIsWrittenOnce(t *testing.T) {
 	for _, every := range []int{0, 4} {
 		p := new(pile)
-		e := &liveEntity{entity: entity{kind: &Kind{SnapshotEvery: every}}, Instance: &Instance{Behavior: p}}
+		e := &liveEntity{kind: &Kind{SnapshotEvery: every}, Instance: &Instance{Behavior: p}}
 		persist := func(fill byte) (written, largest int) {
 			for range 2000 {
 				c := &Context{entity: e, parts: e.parts}
@@ -170,7 +170,7 @@ func TestEntitySnapshotsSpareCriticalDisks(t *testing.T) {
 		critical, want bool
 	}{{40_000, false, true}, {40_000, true, false}, {4000, true, true}} {
 		backendOf(sa).capacity.Critical = tt.critical
-		c := &Context{run: sa.run, entity: &liveEntity{entity: entity{rec: &shardstate.Record{EventBytes: 100_000}}}, events: make([]*durablepb.Event, 1)}
+		c := &Context{run: sa.run, entity: &liveEntity{rec: &shardstate.Record{EventBytes: 100_000}}, events: make([]*durablepb.Event, 1)}
 		var ch durablepb.Change
 		if c.compactWhenFull(sizedState{bytes: tt.bytes}, &ch); ch.Replace != tt.want {
 			t.Errorf("%+v: snapshot %v", tt, ch.Replace)

@@ -58,7 +58,7 @@ type call struct {
 func (m *call) key() shardstate.Key { return shardstate.Key{Kind: m.kind.Name, ID: m.id} }
 
 func newShard(rt *Runtime, index int) *shard {
-	s := &shard{rt: rt, index: index, signals: signals{nudge: make(chan struct{}, 1)}, live: liveShare{node: &rt.live}}
+	s := &shard{rt: rt, index: index, nudge: make(chan struct{}, 1), live: liveShare{node: &rt.live}}
 	s.typedCalls.rt = rt
 	s.relay.sys, s.relay.signals = rt.sys, &s.signals
 	return s

@@ -223,7 +223,7 @@ func (x *turnExecutor) accept(m *call) {
 func (x *turnExecutor) activate(key shardstate.Key) *activation {
 	a := x.active[key]
 	if a == nil {
-		a = &activation{entity: entity{key: key, kind: x.rt.typedKind(key.Kind)}, typed: x.rt.host.kind(key.Kind)}
+		a = &activation{key: key, kind: x.rt.typedKind(key.Kind), typed: x.rt.host.kind(key.Kind)}
 		if stored := x.run.state.Get(key); stored != nil {
 			a.firstRecord = *stored.Clone()
 			a.rec = &a.firstRecord

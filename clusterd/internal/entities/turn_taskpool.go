@@ -76,7 +76,7 @@ func (p *taskPool) delay(now time.Time) *delays.Delay {
 		return nil
 	}
 	first := p.queue[i]
-	d := &delays.Delay{Key: delays.Key{Entity: first.id.entity, Class: delays.Queue}}
+	d := &delays.Delay{Entity: first.id.entity, Class: delays.Queue}
 	w := delays.Wait{Method: first.method.Name, For: p.awaited(), Age: now.Sub(p.advanced), Patience: patienceWith(first.task)}
 	if p.lastError != "" {
 		w.For += "; the latest attempt failed: " + p.lastError

@@ -98,8 +98,8 @@ var atOnce = time.Unix(0, 0)
 func (m *Machine) newPush(self member.Node) push {
 	return push{
 		queued: map[uint64]bool{}, nextBatchAt: atOnce, backlogs: map[member.Node]*backlog{},
-		waiting: waiting{waits: new(btree.Map[uint64, *wait]), byPull: map[uint64]*wait{}},
-		tree:    gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare, InTransitUntil: m.inTransitUntil}),
+		waits: new(btree.Map[uint64, *wait]), byPull: map[uint64]*wait{},
+		tree: gossip.NewTree[batchID, []*Entry](gossip.TreeConfig{Self: self, Hop: hop, MaxShare: maxShare, InTransitUntil: m.inTransitUntil}),
 	}
 }
 

@@ -156,8 +156,8 @@ func TestHigherTermAbortsTheBroadcast(t *testing.T) {
 	next.Number++
 	next.Term.Counter = 60
 	a, b, c := p.get("a").self, p.get("b").self, p.get("c").self
-	low := &Accept{Term: memberstate.Term{Counter: 60, Leader: a}, Change: memberstate.Diff(base, &next), Leg: Leg{Ticket: 9, Share: []member.Node{c}}}
-	for _, body := range []Body{low, &Prepare{Term: memberstate.Term{Counter: 61, Leader: b}, Base: base.Number, Leg: Leg{Ticket: 1}}} {
+	low := &Accept{Term: memberstate.Term{Counter: 60, Leader: a}, Change: memberstate.Diff(base, &next), Ticket: 9, Share: []member.Node{c}}
+	for _, body := range []Body{low, &Prepare{Term: memberstate.Term{Counter: 61, Leader: b}, Base: base.Number, Ticket: 1}} {
 		if err := d.Step(p.now, &Message{From: a, To: d.self, Identity: d.id, Body: body}); err != nil {
 			t.Fatal(err)
 		}

@@ -161,12 +161,12 @@ func TestMemoryIsBounded(t *testing.T) {
 	p.cluster("a", "b")
 	a := p.get("a")
 	for i := range message.MaxRecords {
-		a.table.MergeRecord(&memberstate.Record{Node: member.Node{Address: fmt.Sprintf("z%06d:1", i), UID: 1}})
+		a.table.MergeRecord(&memberstate.Record{Address: fmt.Sprintf("z%06d:1", i), UID: 1})
 	}
 	if err := a.admit(Admit{Node: member.Node{Address: "c:1", UID: 1}}); !errors.Is(err, ErrFull) {
 		t.Errorf("got %v for one more, want %v", err, ErrFull)
 	}
-	if a.mergeRecord(&memberstate.Record{Node: member.Node{Address: "c:1", UID: 1}}) {
+	if a.mergeRecord(&memberstate.Record{Address: "c:1", UID: 1}) {
 		t.Error("a record is taken beyond the limit")
 	}
 	stranger := member.Node{Address: "x:1", UID: 7}

@@ -314,7 +314,7 @@ func TestFenceCoversALargerView(t *testing.T) {
 			large := *first
 			large.Number++
 			for i := range 1000 {
-				large.Members = append(large.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("b%04d:1", i), UID: 1}, Status: member.Up})
+				large.Members = append(large.Members, member.Entry{Address: fmt.Sprintf("b%04d:1", i), UID: 1, Status: member.Up})
 			}
 			small := large
 			small.Number, small.Members = 3, large.Members[:1000]
@@ -336,7 +336,7 @@ func TestPassedOnLeaseShrinksWithTheView(t *testing.T) {
 	large, small := *c.views.Decided, *c.views.Decided
 	large.Number, large.Members, small.Number = large.Number+1, slices.Clone(large.Members), small.Number+2
 	for i := range 2000 {
-		large.Members = append(large.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("d%04d:1", i), UID: 1}, Status: member.Up})
+		large.Members = append(large.Members, member.Entry{Address: fmt.Sprintf("d%04d:1", i), UID: 1, Status: member.Up})
 	}
 	c.views.Learn(&large, p.now, time.Hour)
 	c.lease.OnHeartbeat(a.self, time.Time{}, &Heartbeat{Echo: c.detector.Stamp(), Lease: int64(time.Hour)})

@@ -226,11 +226,11 @@ func TestRelayKeepsItsSumAfterALatePrepare(t *testing.T) {
 		p.must("c", &Message{From: from, To: c.self, Identity: c.id, Body: body})
 	}
 	term := memberstate.Term{Counter: 9, Leader: a}
-	prepare := &Prepare{Term: term, Base: base.Number, Leg: Leg{Ticket: 7, Share: []member.Node{b}}}
+	prepare := &Prepare{Term: term, Base: base.Number, Ticket: 7, Share: []member.Node{b}}
 	tell(a, prepare)
 	tell(b, &Promise{
 		Term: term, Base: base.Number, Acked: memberstate.Diff(base, &next), Ballot: memberstate.Term{Counter: 8, Leader: b},
-		Tally: Tally{Ticket: sent.(*Prepare).Ticket, Report: gossip.Final},
+		Ticket: sent.(*Prepare).Ticket, Report: gossip.Final,
 	})
 	tell(a, &Prepare{Term: term, Base: base.Number - 1})
 	tell(a, prepare)

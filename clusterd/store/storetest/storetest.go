@@ -12,6 +12,7 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/pando-go/pando/clusterd/store"
@@ -175,11 +176,11 @@ func testModel(t *testing.T, open Open) {
 	}
 	s = again()
 	defer closed(t, s)
-	var text string
+	var text strings.Builder
 	for _, k := range slices.Sorted(maps.Keys(model)) {
-		text += k + "=" + model[k] + " "
+		text.WriteString(k + "=" + model[k] + " ")
 	}
-	want(t, "the model", dump(t, s, "", ""), text)
+	want(t, "the model", dump(t, s, "", ""), text.String())
 }
 
 func testStop(t *testing.T, open Open) {

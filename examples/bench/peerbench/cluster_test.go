@@ -78,8 +78,8 @@ func TestClusterReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	got := results{
-		{clusterWorkload, ours}:         {{result: result{Cluster: clusterResult{Ask: speed{200, 10}, Idle: 1500}}}},
-		{clusterWorkload, "protoactor"}: {{result: result{Cluster: clusterResult{Ask: speed{50, 30}, Idle: 750}}}},
+		{clusterWorkload, ours}:         {{Cluster: clusterResult{Ask: speed{200, 10}, Idle: 1500}}},
+		{clusterWorkload, "protoactor"}: {{Cluster: clusterResult{Ask: speed{50, 30}, Idle: 750}}},
 		{clusterWorkload, "goakt"}:      {{err: errors.New("lost")}},
 	}
 	text := clusterReport{report{o.bench, got}}.String()

@@ -104,7 +104,7 @@ type options struct {
 
 // parse reads the command line. Its errors name the flag.
 func parse(args []string, errs io.Writer) (options, error) {
-	o := options{bench: bench{plan: defaultPlan()}, into: page{begin: pageBegin, end: pageEnd}}
+	o := options{plan: defaultPlan(), into: page{begin: pageBegin, end: pageEnd}}
 	fs := flag.NewFlagSet("peerbench", flag.ContinueOnError)
 	fs.SetOutput(errs)
 	fs.IntVar(&o.runs, "runs", 9, "number of rounds; the tables show the median")
@@ -180,7 +180,7 @@ func find[T any](what, wanted string, list []T, name func(T) string) (none T, _ 
 // pick returns those of list that text names, in the order of list.
 func pick[T any](flag, text string, list []T, name func(T) string) ([]T, error) {
 	want := map[string]bool{}
-	for _, n := range strings.Split(text, ",") {
+	for n := range strings.SplitSeq(text, ",") {
 		n = strings.TrimSpace(n)
 		if n != "" {
 			want[n] = true

@@ -97,7 +97,7 @@ func TestRemoteReport(t *testing.T) {
 	got := results{}
 	put := func(line, peer string, values ...float64) {
 		for round, v := range values {
-			m := run{round: round, result: result{Value: v, P50: v, P99: 2 * v, NearAllocs: 0.1, FarAllocs: 2.1, NearCPU: 500, FarCPU: 700}}
+			m := run{round: round, Value: v, P50: v, P99: 2 * v, NearAllocs: 0.1, FarAllocs: 2.1, NearCPU: 500, FarCPU: 700}
 			if v == 0 {
 				m.err = errors.New("lost")
 			}
@@ -138,8 +138,8 @@ func TestRemoteReportOfPlainStructs(t *testing.T) {
 	}
 	got := results{}
 	for peer, rate := range map[string]float64{ours: 1000, oursPlain: 500, "goakt": 200, goaktPlain: 100, "ergo": 250} {
-		got[pair{"remotetell", peer}] = series{{result: result{Value: rate}}}
-		got[pair{"remoteask", peer}] = series{{result: result{Value: 10_000 / rate}}}
+		got[pair{"remotetell", peer}] = series{{Value: rate}}
+		got[pair{"remoteask", peer}] = series{{Value: 10_000 / rate}}
 	}
 	text := remoteReport{report{o.bench, got}, o.remote}.String()
 	for _, want := range []string{
@@ -170,7 +170,7 @@ func TestRemoteVerdictNamesWhatWasNotMeasured(t *testing.T) {
 		micros := map[string]float64{ours: 10, oursTLS: 11, "hollywood": 20, bareTCP: 8}
 		got := results{}
 		for _, p := range append(strings.Fields(measured), ours) {
-			got[pair{"remoteask", p}] = series{{result: result{Value: micros[p]}}}
+			got[pair{"remoteask", p}] = series{{Value: micros[p]}}
 		}
 		if got := (remoteReport{report{o.bench, got}, o.remote}).verdict(o.remote[0]); got != want {
 			t.Errorf("beside %q: got %q, want %q", measured, got, want)

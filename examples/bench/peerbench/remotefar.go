@@ -32,8 +32,8 @@ type farJob struct {
 type farLine struct {
 	Address string   `json:",omitempty"` // the first line
 	Batch   bool     `json:",omitempty"` // a batch is complete
-	Sum     checksum `json:",omitempty"` // of that batch
-	Spent   usage    `json:",omitempty"` // the answer to each line of the near side
+	Sum     checksum // of that batch
+	Spent   usage    // the answer to each line of the near side
 }
 
 // checksum is a checksum of messages that does not depend on their order.

@@ -131,7 +131,7 @@ func TestFailuresOfPandoAreErrors(t *testing.T) {
 }
 
 func TestVerdict(t *testing.T) {
-	own := func(value, allocs float64) series { return series{{result: result{Value: value, Allocs: allocs}}} }
+	own := func(value, allocs float64) series { return series{{Value: value, Allocs: allocs}} }
 	for name, tc := range map[string]struct {
 		budget budget
 		own    series

@@ -3,6 +3,7 @@ package launcher
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -31,8 +32,8 @@ func Watch(ctx context.Context, children []*Child, say Say) error {
 // Stop stops the children one by one in reverse order, so that each can hand off to the rest. It
 // kills a child after limit, or when again is closed.
 func Stop(again <-chan struct{}, children []*Child, limit time.Duration, say Say) {
-	for i := len(children) - 1; i >= 0; i-- {
-		c := children[i]
+	for _, c := range slices.Backward(children) {
+
 		how := c.stop(again, limit)
 		if !c.reported {
 			say("%s has stopped%s", c.Name, how)

@@ -21,7 +21,7 @@ func TestStoresThatAreGoneAreForgotten(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dr, now := newManualDriver(t, nil), time.Now()
 			for id := uint64(1); id <= 100; id++ {
-				m := clusterd.Member{Node: member.Node{Address: address(id), UID: id}, Status: member.Up}
+				m := clusterd.Member{Address: address(id), UID: id, Status: member.Up}
 				m.Info.Meta = []member.Pair{{Key: ServiceName, Value: planner.FormatID(id)}}
 				dr.handleView(now, viewChanged{clusterd.ViewActive{Members: []clusterd.Member{m}}, id})
 				dr.setRoute(multiraft.Route{Epoch: id, Index: id, Primary: id, Replicas: []uint64{1, id}})

@@ -31,7 +31,7 @@ func TestForeignStoreIsNotRead(t *testing.T) {
 func TestRoutesOfForeignStoreAreForgotten(t *testing.T) {
 	dr := newManualDriver(t, new(store.Memory))
 	b := planner.Host{ID: 7, Node: member.Node{Address: "b:1", UID: 2}}
-	dr.membership = membership{HostSet: planner.HostSet{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}}, foreign: map[member.Node]bool{}}
+	dr.membership = membership{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}, foreign: map[member.Node]bool{}}
 	dr.locals[0].primary = runningPrimary(3, 0)
 	dr.mergeRoutes(time.Now(), []multiraft.Route{{Epoch: 3, Index: 1, Primary: dr.self}}, true)
 	dr.mergeRoutes(time.Now(), []multiraft.Route{{Epoch: 9, Index: 1, Primary: b.ID}}, false)

@@ -21,7 +21,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 	b := planner.Host{ID: 7, Node: member.Node{Address: "b:1", UID: 2}}
 	still := func() *Driver {
 		dr := newManualDriver(t, new(store.Memory))
-		dr.membership = membership{HostSet: planner.HostSet{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}}, foreign: map[member.Node]bool{}}
+		dr.membership = membership{Hosts: []planner.Host{b}, ByID: map[uint64]planner.Host{7: b}, foreign: map[member.Node]bool{}}
 		dr.routes.SetAddresses(dr.membership.addresses())
 		dr.bootstrap.reset()
 		return dr
@@ -64,7 +64,7 @@ func TestLaterFieldsAreSkipped(t *testing.T) {
 
 // plannedPrimary returns the planner's choice for a shard on stores 7, 8 and 9 that 7 leads.
 func plannedPrimary(dr *Driver) uint64 {
-	s := planner.Situation{HostSet: planner.HostSet{Hosts: []planner.Host{{ID: 7}, {ID: 8}, {ID: 9}}}}
+	s := planner.Situation{Hosts: []planner.Host{{ID: 7}, {ID: 8}, {ID: 9}}}
 	s.Locate([]multiraft.Route{{Index: 1, Primary: 7, Replicas: []uint64{7, 8, 9}}}, nil)
 	plan, _ := dr.planner.Next(dr.leases.base, s)
 	return plan.Shards[0].Primary

@@ -11,7 +11,7 @@ import (
 // canonical returns data with sorted keys, without zero struct fields, and with null for empty slices and
 // maps. It builds no tree, which would take many times the memory of the text.
 func (f jsonFormat) canonical(_ any, data []byte) ([]byte, error) {
-	c := canonicalizer{scanner: scanner{data: data}, zeros: map[*schema][]byte{}}
+	c := canonicalizer{data: data, zeros: map[*schema][]byte{}}
 	c.value(f.root, false)
 	return c.out, c.err
 }

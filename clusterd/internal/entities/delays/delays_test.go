@@ -95,7 +95,7 @@ func TestFullLedgerKeepsTheOldestWork(t *testing.T) {
 
 func TestWaitingWorkIsFailingOnlyIfItIsAJob(t *testing.T) {
 	for class, want := range map[Class]bool{Job: true, Task: false, Send: false, Limit: false} {
-		d := Delay{Key: Key{Class: class}}
+		d := Delay{Class: class}
 		d.Wait(Wait{}, start)
 		if got := d.Failing(start); got != want {
 			t.Errorf("%s: got %v, want %v", class, got, want)

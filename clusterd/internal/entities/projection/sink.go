@@ -124,7 +124,7 @@ func (w *projector) transact(b batch) error {
 
 func (w *projector) partTo(offset *durablepb.Offset, items []feedItem) sinkPart {
 	return sinkPart{
-		OffsetChange: typed.OffsetChange{Shard: w.shard, StoreEpoch: w.f.shard.State.Epoch(), From: w.stored, To: offset},
-		items:        items, alone: w.pacer.failing || w.pacer.singles > 0, probe: time.Now().Before(w.pacer.probeUntil),
+		Shard: w.shard, StoreEpoch: w.f.shard.State.Epoch(), From: w.stored, To: offset,
+		items: items, alone: w.pacer.failing || w.pacer.singles > 0, probe: time.Now().Before(w.pacer.probeUntil),
 	}
 }

@@ -102,8 +102,8 @@ func (p *pump) up(address string, seeds []string, mod ...func(*core.Config)) *no
 	p.t.Helper()
 	self := member.Node{Address: address, UID: member.NextUID(p.now, 0, p.rand.Uint64())}
 	cfg := core.Config{
-		Config: membership.Config{Self: self, Timing: engine.Fast(), Rand: rand.New(rand.NewPCG(p.rand.Uint64(), 1))},
-		Join:   seedjoin.Config{Name: "test", Seeds: seeds},
+		Self: self, Timing: engine.Fast(), Rand: rand.New(rand.NewPCG(p.rand.Uint64(), 1)),
+		Join: seedjoin.Config{Name: "test", Seeds: seeds},
 	}
 	for _, f := range mod {
 		f(&cfg)

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/membership/wire"
 	"github.com/pando-go/pando/seedjoin"
@@ -24,8 +23,8 @@ func FuzzStep(f *testing.F) {
 		now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 		self := member.Node{Address: a, UID: 7}
 		n, err := core.New(core.Config{
-			Config: membership.Config{Self: self, Rand: rand.New(rand.NewPCG(1, 1))},
-			Join:   seedjoin.Config{Name: "test", Seeds: []string{a, b}[:1+int(from)%2], FoundAlone: whoForms},
+			Self: self, Rand: rand.New(rand.NewPCG(1, 1)),
+			Join: seedjoin.Config{Name: "test", Seeds: []string{a, b}[:1+int(from)%2], FoundAlone: whoForms},
 		})
 		if err != nil {
 			t.Fatal(err)

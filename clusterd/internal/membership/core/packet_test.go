@@ -20,8 +20,8 @@ func TestStepRefusesPackets(t *testing.T) {
 		return &seedjoin.Message{From: from, To: to, Body: seedjoin.Probe{Asked: to.Address, Name: "test", Stamp: 1}}
 	}
 	c, err := New(Config{
-		Config: membership.Config{Self: self, Rand: rand.New(rand.NewPCG(1, 1))},
-		Join:   seedjoin.Config{Name: "test", Seeds: []string{peer.Address}},
+		Self: self, Rand: rand.New(rand.NewPCG(1, 1)),
+		Join: seedjoin.Config{Name: "test", Seeds: []string{peer.Address}},
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -110,7 +110,7 @@ func New(cfg Config) Strategy {
 	case gossipkind.ByRandom:
 		return &Random{peerSampler{cfg: cfg}}
 	case gossipkind.BySeenSet:
-		return &SeenSet{peerSampler: peerSampler{cfg: cfg}}
+		return &SeenSet{cfg: cfg}
 	}
 	return newDelegate(cfg)
 }

@@ -2,14 +2,12 @@ package memberstate
 
 import (
 	"testing"
-
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestHash: two records with one content have one hash, and a copy that is
 // written to has a hash of its own.
 func TestHash(t *testing.T) {
-	r := Record{Node: member.Node{Address: "a:1", UID: 7}, Accepted: 3}
+	r := Record{Address: "a:1", UID: 7, Accepted: 3}
 	hash := r.Hash()
 	same := Record{Node: r.Node, Accepted: 3}
 	if got := same.Hash(); hash == 0 || got != hash {

@@ -11,7 +11,7 @@ import (
 func view(numbers ...uint64) *View {
 	v := &View{Number: 1, NextUp: 100}
 	for i, n := range numbers {
-		v.Members = append(v.Members, member.Entry{Node: member.Node{Address: "h:" + string(rune('1'+i)), UID: n}, Status: member.Up, UpNumber: n})
+		v.Members = append(v.Members, member.Entry{Address: "h:" + string(rune('1'+i)), UID: n, Status: member.Up, UpNumber: n})
 	}
 	return v
 }

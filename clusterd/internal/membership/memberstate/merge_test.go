@@ -13,7 +13,7 @@ import (
 // randomRecord draws from few values, so that ties are frequent.
 func randomRecord(r *rand.Rand) *Record {
 	rec := &Record{
-		Node:     member.Node{Address: "a:1", UID: 1 + r.Uint64N(3)},
+		Address: "a:1", UID: 1 + r.Uint64N(3),
 		Accepted: r.Uint64N(3),
 		Own: Own{
 			Version: r.Uint64N(3),
@@ -93,8 +93,8 @@ func TestMergeNeverGoesBack(t *testing.T) {
 }
 
 func TestMergeReturnsItsArgument(t *testing.T) {
-	old := &Record{Node: member.Node{Address: "a:1", UID: 1}, Own: Own{Version: 1}}
-	young := &Record{Node: member.Node{Address: "a:1", UID: 1}, Own: Own{Version: 2}}
+	old := &Record{Address: "a:1", UID: 1, Own: Own{Version: 1}}
+	young := &Record{Address: "a:1", UID: 1, Own: Own{Version: 2}}
 	if got := Merge(old, young); got != young {
 		t.Errorf("got %p, want the newer record %p itself", got, young)
 	}

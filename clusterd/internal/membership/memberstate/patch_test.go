@@ -53,7 +53,7 @@ func TestPatchIsTheDifference(t *testing.T) {
 func TestPatchCostsWhatChanges(t *testing.T) {
 	base := &View{Number: 1, NextUp: 10_001}
 	for i := range 1000 {
-		base.Members = append(base.Members, member.Entry{Node: member.Node{Address: fmt.Sprintf("h:%d", i+1), UID: 1}, Status: member.Up, UpNumber: uint64(i) + 1})
+		base.Members = append(base.Members, member.Entry{Address: fmt.Sprintf("h:%d", i+1), UID: 1, Status: member.Up, UpNumber: uint64(i) + 1})
 	}
 	next := *base
 	next.Number = 2

@@ -17,7 +17,7 @@ var cluster = member.Identity{Cluster: member.ClusterID{1}}
 
 // entry returns an Up member of a view; its upNumber is its id.
 func entry(id int, uid uint64) member.Entry {
-	return member.Entry{Node: member.Node{Address: Address(id), UID: uid}, Status: member.Up, UpNumber: uint64(id)}
+	return member.Entry{Address: Address(id), UID: uid, Status: member.Up, UpNumber: uint64(id)}
 }
 
 func view(number uint64, members ...member.Entry) *memberstate.View {

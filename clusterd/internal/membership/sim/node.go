@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/clusterd/engine"
-	"github.com/pando-go/pando/clusterd/internal/membership"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
 	"github.com/pando-go/pando/clusterd/internal/membership/rules"
 	"github.com/pando-go/pando/seedjoin"
@@ -125,10 +124,8 @@ func (s *Sim) boot(n *node, former core.RejoinState) error {
 	info := infoWith(n.data)
 	info.NonVoting = n.nonVoting
 	m, err := s.cfg.New(core.Config{
-		Config: membership.Config{
-			Self: n.self, Info: info, Rand: s.randFor(n.self.UID), Timing: s.cfg.Timing, Downing: s.cfg.Downing,
-			MinMembers: s.cfg.MinMembers, Fanout: s.cfg.Fanout, MaxMessage: s.cfg.MaxMessage, Without: s.cfg.Without,
-		},
+		Self: n.self, Info: info, Rand: s.randFor(n.self.UID), Timing: s.cfg.Timing, Downing: s.cfg.Downing,
+		MinMembers: s.cfg.MinMembers, Fanout: s.cfg.Fanout, MaxMessage: s.cfg.MaxMessage, Without: s.cfg.Without,
 		Join: seedjoin.Config{
 			Name: n.name, Stores: storesFor(n.data),
 			Seeds: n.seeds, Symmetric: s.cfg.Symmetric, ReportOnly: s.cfg.ReportIslands,

@@ -126,7 +126,7 @@ func (r *round) lives() string {
 	}
 	v := &memberstate.View{Number: 1}
 	for id := 1; id <= 5; id++ {
-		v.Members = append(v.Members, member.Entry{Node: member.Node{Address: sim.Address(id)}, Status: member.Up, UpNumber: uint64(id)})
+		v.Members = append(v.Members, member.Entry{Address: sim.Address(id), Status: member.Up, UpNumber: uint64(id)})
 	}
 	for _, side := range r.sides {
 		names := map[string]bool{}

@@ -362,7 +362,7 @@ func TestLargeClusterFits(t *testing.T) {
 	v := &memberstate.View{Number: 7}
 	for i := range n {
 		v.Members = append(v.Members, member.Entry{
-			Node:   member.Node{Address: fmt.Sprintf("node-%05d.cluster.local:7001", i), UID: 1<<62 + uint64(i)},
+			Address: fmt.Sprintf("node-%05d.cluster.local:7001", i), UID: 1<<62 + uint64(i),
 			Status: member.Up, UpNumber: uint64(i),
 			Info: member.Info{Roles: []string{"chat", "front"}, Zone: "zone-a", Version: "1.2.3", Kinds: []string{"room"}, Meta: []member.Pair{{Key: "http", Value: "10.0.0.1:8080"}}},
 		})
@@ -373,8 +373,8 @@ func TestLargeClusterFits(t *testing.T) {
 	}{
 		"a whole view":     {&membership.Commit{View: v}, MaxPayload},
 		"a difference":     {&membership.Accept{Change: change(v)}, 1 << 10},
-		"the largest leg":  {&membership.Commit{Change: change(v), Leg: membership.Leg{Ticket: 1, Share: nodesOf(v, 600)}}, frame},
-		"all that is lost": {&membership.Ack{Tally: membership.Tally{Missing: nodesOf(v, 600)}}, frame},
+		"the largest leg":  {&membership.Commit{Change: change(v), Ticket: 1, Share: nodesOf(v, 600)}, frame},
+		"all that is lost": {&membership.Ack{Missing: nodesOf(v, 600)}, frame},
 	} {
 		payload, err := Append(nil, &core.Packet{Engine: &membership.Message{Body: tc.body}})
 		if err != nil {

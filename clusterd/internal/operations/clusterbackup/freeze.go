@@ -51,7 +51,7 @@ func (j *job) freeze(ctx context.Context, r *roster) error {
 func (j *job) askCut(ctx context.Context, req cut.Request) hostReply {
 	reply, err := decodeValue[cutReply](j.ask(ctx, req.To, request{Op: opCut, Cut: req}, requestTimeout))
 	if err != nil {
-		reply = cutReply{Reply: cut.Reply{Attempt: req.Attempt, Round: req.Round, Refusal: err.Error()}}
+		reply = cutReply{Attempt: req.Attempt, Round: req.Round, Refusal: err.Error()}
 	}
 	return hostReply{req.To, reply}
 }

@@ -40,7 +40,7 @@ func (j *job) enlist(ctx context.Context) (roster, error) {
 	}
 	opening.Wait()
 
-	r, failure := roster{Plan: Plan{Cluster: view.ClusterID, Time: time.Now()}}, ctx.Err()
+	r, failure := roster{Cluster: view.ClusterID, Time: time.Now()}, ctx.Err()
 	for i, m := range view.Members {
 		if inventories[i].hasData() && !j.opened[m.Address] {
 			j.opened[m.Address] = true

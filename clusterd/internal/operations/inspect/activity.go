@@ -26,7 +26,7 @@ type Activity struct {
 func (a Activity) WithoutIDs() Activity {
 	public := Activity{Overdue: Overdue{Count: a.Overdue.Count}, Missing: a.Missing, IDsHidden: true}
 	public.Merge(Activity{ // the lists become empty instead of nil
-		Backlog: Backlog{StuckCount: a.StuckCount, Queued: a.Queued, Parked: a.Parked},
+		StuckCount: a.StuckCount, Queued: a.Queued, Parked: a.Parked,
 		Methods: a.Methods, Failing: Overdue{Count: a.Failing.Count},
 	})
 	return public

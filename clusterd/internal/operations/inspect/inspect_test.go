@@ -20,7 +20,7 @@ func TestMovedEntityIsRankedOnce(t *testing.T) {
 func TestBacklogCountsAllAndKeepsTheWorst(t *testing.T) {
 	var b Backlog
 	for i := range 1000 {
-		b.AddHandler(Handler{Ref: Ref{ID: strconv.Itoa(i)}, Seconds: float64(i * 7 % 1000)})
+		b.AddHandler(Handler{ID: strconv.Itoa(i), Seconds: float64(i * 7 % 1000)})
 	}
 	if b.StuckCount != 990 || len(b.Stuck) != MaxRows || b.Stuck[0].Seconds != 999 || b.Stuck[MaxRows-1].Seconds != 1000-MaxRows {
 		t.Errorf("got %+v", b)

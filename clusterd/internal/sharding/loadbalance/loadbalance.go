@@ -96,8 +96,7 @@ func (lb *loadBalancer[N]) swapBest() bool {
 		return false
 	}
 	cold, least := lb.unitsByNode[low][0], lb.average*lb.weight[top]/minGainDivisor
-	for k := len(lb.unitsByNode[top]) - 1; k >= 0; k-- { // the hottest that is not too hot
-		hot := lb.unitsByNode[top][k]
+	for k, hot := range slices.Backward(lb.unitsByNode[top]) { // the hottest that is not too hot
 		gain := float64(lb.unitLoad[hot]) - float64(lb.unitLoad[cold])
 		if gain <= 0 || gain < least {
 			return false

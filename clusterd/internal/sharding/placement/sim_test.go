@@ -147,7 +147,7 @@ func (s *sim) start(address string, kinds ...string) *simNode {
 			uid = n.UID + 1
 		}
 	}
-	n := &simNode{Node: member.Node{Address: address, UID: uid}, kinds: kinds,
+	n := &simNode{Address: address, UID: uid, kinds: kinds,
 		values: map[string]map[uint16]int{}, stopped: map[string]*slotset.Set{}}
 	for _, kind := range kinds {
 		n.values[kind], n.stopped[kind] = map[uint16]int{}, new(slotset.Set)

@@ -21,7 +21,7 @@ const inspectTimeout = time.Second
 // Lookup describes a plain entity of this node without starting it.
 func (r *Router) Lookup(ctx context.Context, kind, id string, withContents bool) inspect.Entity {
 	k := key{kind, slots.Of(id)}
-	found := inspect.Entity{Ref: inspect.Ref{Kind: kind, ID: id, Node: r.self}, API: "plain", Slot: int(k.slot)}
+	found := inspect.Entity{Kind: kind, ID: id, Node: r.self, API: "plain", Slot: int(k.slot)}
 	var e *entity
 	sh := r.shard(k)
 	sh.RLock()

@@ -28,7 +28,7 @@ func sumOf(data []byte) uint64 { return maphash.Bytes(sumSeed, data) | 1 }
 
 // newLedger returns the ledger of a new run, for a copy with an unknown content.
 func newLedger(replaces []uint64, stored bool) ledger {
-	return ledger{Fence: Fence{Token: rand.Uint64() | 1}, replaces: replaces, stored: stored}
+	return ledger{Token: rand.Uint64() | 1, replaces: replaces, stored: stored}
 }
 
 // begin returns the next write. It may overtake the previous one, or be overtaken by the next, so it has the state

@@ -111,7 +111,7 @@ func (t *Tokens) sampleEntities(now time.Time) (samples map[*entity]sample, queu
 			if q.state <= starting {
 				continue
 			}
-			s := sample{QueueSample: QueueSample{At: now, Queued: q.depth()}, callSeenAt: now}
+			s := sample{At: now, Queued: q.depth(), callSeenAt: now}
 			queued += s.Queued
 			s.Calls, s.inCall = q.entity.activity.sample()
 			if s.inCall || s.Queued >= minLoggedQueue {

@@ -151,7 +151,7 @@ func TestHungWriteIsDetectedAndDelaysClose(t *testing.T) {
 }
 
 func TestFullDiskDropsExpendableJobsAndDeletesEarly(t *testing.T) {
-	s := &recorder{Memory: store.Memory{Limit: 4}}
+	s := &recorder{Limit: 4}
 	w := New(Config{Store: s, OnFault: func(err error) { t.Fatalf("the write waits: %v", err) }})
 	w.Put(Job{Ops: puts("old")})
 	w.Put(Job{Write: func(s store.Store) error { return s.Apply(puts("new"), false) }})

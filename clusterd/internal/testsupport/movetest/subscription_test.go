@@ -229,7 +229,7 @@ func TestNewSubscriptionDuringAHandOverGetsNothingTwice(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var twice, last atomic.Int64
 			kind := actor.NewKind("reader", func(string) actor.Behavior[note] {
-				return &resubscriber{quoteReader: quoteReader{inStarted: c.subscribe}, read: func(n int64) {
+				return &resubscriber{inStarted: c.subscribe, read: func(n int64) {
 					if n <= last.Load() {
 						twice.Add(1)
 					} else {

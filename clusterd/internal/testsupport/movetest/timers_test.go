@@ -364,7 +364,7 @@ func TestTimerOutsideTheStateKeepsAllFromMoving(t *testing.T) {
 	}
 	for field, newBehavior := range map[string]func(*stage) actor.Behavior[any]{
 		"beside.helper.timers": func(s *stage) actor.Behavior[any] {
-			b := &beside{scripted: scripted{script: sc, stage: s}}
+			b := &beside{script: sc, stage: s}
 			b.helper.timers = map[string]*actor.Timer{}
 			return b
 		},
@@ -442,7 +442,7 @@ func TestTimerInTheStateCanBeAddedAndRemoved(t *testing.T) {
 	instances := 0
 	runStage(t, func(s *stage) actor.Behavior[any] {
 		if instances++; instances == 2 {
-			return &scripted{script: script{steps: steps{"set": set}}, stage: s}
+			return &scripted{steps: steps{"set": set}, stage: s}
 		}
 		return &timerless{stage: s}
 	}, func(s *stage) {

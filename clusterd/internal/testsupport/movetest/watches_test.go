@@ -84,7 +84,7 @@ func (b *stopping) Stopped(*actor.Context[any], error) {
 func TestActorThatStopsDuringTheMoveIsReportedOnce(t *testing.T) {
 	var peer actor.Ref[note]
 	runStage(t, func(s *stage) actor.Behavior[any] {
-		return &stopping{scripted{script: script{steps: steps{"watch": watching(&peer)}}, stage: s}, &peer}
+		return &stopping{scripted{steps: steps{"watch": watching(&peer)}, stage: s}, &peer}
 	}, func(s *stage) {
 		peer = s.mortal(1)
 		s.tell("watch")

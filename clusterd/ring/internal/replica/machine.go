@@ -178,9 +178,9 @@ func New(cfg Config) *Machine {
 		cfg.GCGrace = time.Second
 	}
 	m := &Machine{
-		cfg: cfg, clocks: clocks{node: cfg.Rand.Uint64()}, batches: batches{open: 1},
-		topology: topology{self: cfg.Self, members: map[string]Member{}, peerProgress: map[string]*ringpb.Progress{}},
-		foreign:  map[string]bool{}, awaySince: map[string]time.Time{}, agreement: identity.NewRound[string](identityOf),
+		cfg: cfg, node: cfg.Rand.Uint64(), batches: batches{open: 1},
+		self: cfg.Self, members: map[string]Member{}, peerProgress: map[string]*ringpb.Progress{},
+		foreign: map[string]bool{}, awaySince: map[string]time.Time{}, agreement: identity.NewRound[string](identityOf),
 		ranges: make([]*keyRange, cmp.Or(cfg.ranges, Ranges)),
 	}
 	m.coordinator = newCoordinator(cfg, &m.clocks, &m.topology)

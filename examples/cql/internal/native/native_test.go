@@ -36,7 +36,7 @@ func TestRequests(t *testing.T) {
 		{OpExecute, "\x00\x01i" + params, Execute{[]byte("i"), want}},
 		{OpQuery, "\x00\x00\x00\x01q\x00\x01\x41\x00\x01\x00\x01n\xff\xff\xff\xff", Query{"q", Params{Level: One, Values: []Value{{}}, Names: []string{"n"}}}},
 		{OpBatch, "\x01\x00\x02" + "\x00\x00\x00\x00\x01q\x00\x00" + "\x01\x00\x01i\x00\x01\x00\x00\x00\x00" + "\x00\x01\x20\x00\x00\x00\x00\x00\x00\x00\x09", Batch{
-			Kind: 1, Statements: []BatchStatement{{Text: "q", Values: []Value{}}, {ID: []byte("i"), Values: []Value{{Bytes: []byte{}}}}}, Params: Params{Level: One, Timestamp: 9, HasTimestamp: true}}},
+			Kind: 1, Statements: []BatchStatement{{Text: "q", Values: []Value{}}, {ID: []byte("i"), Values: []Value{{Bytes: []byte{}}}}}, Level: One, Timestamp: 9, HasTimestamp: true}},
 	} {
 		r := Reader{In: strings.NewReader(request(4, 7, c.op, c.body)), Max: 1000}
 		f, err := r.Read()

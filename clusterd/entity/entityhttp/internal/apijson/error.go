@@ -42,11 +42,12 @@ var pointerEscaper = strings.NewReplacer("~", "~0", "/", "~1")
 
 // Pointer returns the path as a JSON Pointer in a URI fragment (RFC 6901, section 6).
 func (e *Error) Pointer() string {
-	pointer := "#"
+	var pointer strings.Builder
+	pointer.WriteString("#")
 	for _, name := range e.Path {
-		pointer += "/" + url.PathEscape(pointerEscaper.Replace(name))
+		pointer.WriteString("/" + url.PathEscape(pointerEscaper.Replace(name)))
 	}
-	return pointer
+	return pointer.String()
 }
 
 func unknown(name string, known []string) *Error {

@@ -66,16 +66,16 @@ var nameSeparators = regexp.MustCompile(`[\w./-]*\.|\W`)
 // refer returns a reference to a definition, which it builds on first use.
 func (s *Schemas) refer(d definition, build func() *jsonschema.Schema) *jsonschema.Schema {
 	if s.names[d] == "" {
-		base := ""
+		var base strings.Builder
 		for word := range strings.FieldsSeq(nameSeparators.ReplaceAllString(d.name, " ")) {
-			base += strings.ToUpper(word[:1]) + word[1:]
+			base.WriteString(strings.ToUpper(word[:1]) + word[1:])
 		}
 		if d.request {
-			base += "Input"
+			base.WriteString("Input")
 		}
-		name := base
+		name := base.String()
 		for n := 2; name == "" || s.Definitions[name] != nil; n++ {
-			name = base + strconv.Itoa(n)
+			name = base.String() + strconv.Itoa(n)
 		}
 		s.names[d], s.Definitions[name] = name, &jsonschema.Schema{} // build may refer to it
 		s.Definitions[name] = build()

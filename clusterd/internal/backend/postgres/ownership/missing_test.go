@@ -3,13 +3,11 @@ package ownership
 import (
 	"testing"
 	"time"
-
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestMissing(t *testing.T) {
 	const grace = 3 * time.Second
-	host := func(address string, uid uint64) Host { return Host{Node: member.Node{Address: address, UID: uid}} }
+	host := func(address string, uid uint64) Host { return Host{Address: address, UID: uid} }
 	a, b, c := host("a", 1), host("b", 1), host("c", 1)
 	for name, tt := range map[string]struct {
 		views   [][]Host // numbered from 1, a second apart

@@ -2,12 +2,10 @@ package ownership
 
 import (
 	"testing"
-
-	"github.com/pando-go/pando/seedjoin/member"
 )
 
 func TestSuccessorAccountsForEveryFormerHost(t *testing.T) {
-	host := func(address string, uid uint64) Host { return Host{Node: member.Node{Address: address, UID: uid}} }
+	host := func(address string, uid uint64) Host { return Host{Address: address, UID: uid} }
 	self := host("a", 1)
 	table := NewTable(self.Node, 1)
 	table.SetView(1, []Host{self, host("b", 2), host("c", 3)})

@@ -24,7 +24,7 @@ type shardLoad struct {
 func (db *DB) LoadShards(ctx context.Context, epoch int64, shards []int) (map[int]*shardstate.State, error) {
 	loads := map[int]*shardLoad{}
 	for _, shard := range shards {
-		loads[shard] = &shardLoad{Shard: durablepb.Shard{Ledger: new(durablepb.Ledger)}}
+		loads[shard] = &shardLoad{Ledger: new(durablepb.Ledger)}
 	}
 	tx := db.beginAs(connpool.Load).inEpoch(epoch)
 	tx.loadCounters(shards, loads)

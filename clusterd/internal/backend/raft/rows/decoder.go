@@ -37,7 +37,7 @@ type Decoder struct {
 
 // NewDecoder returns a decoder for the parts of a shard.
 func NewDecoder(shard uint32, v Visitor) *Decoder {
-	return &Decoder{partReader: partReader{shard: shard}, visit: v, resident: new(residentDecoder)}
+	return &Decoder{shard: shard, visit: v, resident: new(residentDecoder)}
 }
 
 // Add decodes the next part. The decoder must not be used after an error.

@@ -16,7 +16,7 @@ type Stager struct {
 
 // NewStager returns a stager for a generation that has no rows.
 func NewStager(cfg Config) *Stager {
-	return &Stager{partReader: partReader{shard: cfg.Shard}, cfg: cfg}
+	return &Stager{shard: cfg.Shard, cfg: cfg}
 }
 
 // Add verifies the next part, and returns the operations that store it. A part that is corrupted or out of

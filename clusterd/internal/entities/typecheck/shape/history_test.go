@@ -20,7 +20,7 @@ func flat(fields string) shape.Shape {
 		if name, dropped := strings.CutPrefix(name, "-"); dropped {
 			s.Dropped = append(s.Dropped, shape.Key{Name: name})
 		} else {
-			s.Fields = append(s.Fields, shape.Field{Key: shape.Key{Name: name}})
+			s.Fields = append(s.Fields, shape.Field{Name: name})
 		}
 	}
 	return shape.Shape{s}
@@ -86,7 +86,7 @@ func TestChangesOfTypes(t *testing.T) {
 	}
 	type inside struct{ In struct{ A, B int } }
 	numbered := func(n int32) shape.Shape {
-		return shape.Shape{{Fields: []shape.Field{{Key: shape.Key{Name: "old", Number: n}}}}}
+		return shape.Shape{{Fields: []shape.Field{{Name: "old", Number: n}}}}
 	}
 	for name, tt := range map[string]struct{ got, want string }{
 		"recursive":           {lastChange(of[tree[a]](), of[tree[b]]()), "lost Values.A and gained Values.B"},

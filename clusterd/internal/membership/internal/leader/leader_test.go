@@ -19,7 +19,7 @@ func candidates(text string) *Candidates {
 		}
 	}
 	for word := range strings.FieldsSeq(text) {
-		e := member.Entry{Node: member.Node{Address: word[:1], UID: 1}, Status: member.Up, Info: member.Info{Roles: []string{"r"}}}
+		e := member.Entry{Address: word[:1], UID: 1, Status: member.Up, Info: member.Info{Roles: []string{"r"}}}
 		if word[:1] != "a" {
 			e.Info.Roles = append(e.Info.Roles, "s")
 		}

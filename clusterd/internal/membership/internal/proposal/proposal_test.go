@@ -30,10 +30,10 @@ func node(name string) member.Node { return member.Node{Address: name, UID: 1} }
 
 // lead returns the leader of a settled view of members such as "a b~": ~ has no vote.
 func lead(members string) *stage {
-	s := &stage{Config: Config{
+	s := &stage{
 		Self: node("a"), Downing: downing.KeepMajority{}, Minimums: Minimums{{Count: 1}},
 		MaxMessage: 64 << 10, Tombstones: time.Hour, BatchWindow: time.Second,
-	}}
+	}
 	v := &memberstate.View{Number: 1, Open: true, NextUp: 1}
 	for word := range strings.FieldsSeq(members) {
 		info := member.Info{Protocol: 5, Finalized: 4, Voteless: strings.HasSuffix(word, "~")}

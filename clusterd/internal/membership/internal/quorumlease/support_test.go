@@ -19,7 +19,7 @@ func TestSince(t *testing.T) {
 		v := &memberstate.View{Number: 1}
 		for i := range 1 + rng.IntN(9) {
 			v.Members = append(v.Members, member.Entry{
-				Node: member.Node{Address: fmt.Sprintf("n:%d", i+1), UID: 1}, Status: member.Up, UpNumber: uint64(1 + (i*5)%9),
+				Address: fmt.Sprintf("n:%d", i+1), UID: 1, Status: member.Up, UpNumber: uint64(1 + (i*5)%9),
 				Info: member.Info{Voteless: rng.IntN(4) == 0},
 			})
 		}

@@ -92,6 +92,6 @@ func (r *riverApp) timer(ctx context.Context, o op) error {
 }
 
 func (r *riverApp) flow(ctx context.Context, o op) error {
-	_, err := r.client.Insert(ctx, job{progress: progress{ID: o.ID, Value: o.ID}}, nil)
+	_, err := r.client.Insert(ctx, job{ID: o.ID, Value: o.ID}, nil)
 	return err
 }
