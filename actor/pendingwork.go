@@ -39,18 +39,18 @@ func (c *core) HasAttachments() bool {
 	return x != nil && (x.timers != nil || len(x.watched) > 0 || !x.children.Empty())
 }
 
-// HasLiveParts reports whether the actor has watches, children or stashed messages, which cannot be stored. It is
-// called on the actor's goroutine.
+// HasLiveParts reports whether the actor has watches or children, which cannot be stored. It is called on the
+// actor's goroutine.
 func (c *core) HasLiveParts() bool {
-	return c.stash.hasMessages() || c.x != nil && (len(c.x.watched) > 0 || !c.x.children.Empty())
+	return c.x != nil && (len(c.x.watched) > 0 || !c.x.children.Empty())
 }
 
-// PendingWork reports whether the actor has asks or goroutines running, and whether it has unanswered
-// or stashed messages. Mailboxes that passivate an idle actor call it, on the actor's goroutine.
+// PendingWork reports whether the actor has stashed messages, or asks or goroutines running, and whether it has
+// unanswered asks. Mailboxes that passivate an idle actor call it, on the actor's goroutine.
 func (c *core) PendingWork() (works, owes bool) {
-	owes = c.stash.hasMessages()
+	works = c.stash.hasMessages()
 	if c.x == nil {
-		return false, owes
+		return works, false
 	}
-	return len(c.x.asks) > 0 || c.x.pending.goroutines.Load() > 0, owes || c.x.pending.replies.Load() > 0
+	return works || len(c.x.asks) > 0 || c.x.pending.goroutines.Load() > 0, c.x.pending.replies.Load() > 0
 }

@@ -30,8 +30,8 @@ type kindOptions struct {
 // a second. Passivation may be late by a quarter of that duration plus four seconds. The entity's
 // state is discarded, and its next message starts a new instance.
 //
-// An entity is not idle while a handler, actor.Go or actor.AskThen is in progress. A stashed
-// message or a pending reply keeps it running for up to ten minutes. Timers do not keep it running,
+// An entity is not idle while a handler, actor.Go or actor.AskThen is in progress, or while it has stashed
+// messages. A pending reply keeps it running for up to ten minutes. Timers do not keep it running,
 // and end with it. The node logs a warning for the first entity of the kind that loses one.
 // By default entities are never passivated. A saved kind differs: see package saved.
 func PassivateAfter(idle time.Duration) Option {
@@ -40,7 +40,8 @@ func PassivateAfter(idle time.Duration) Option {
 
 // AtMost limits the number of running entities of the kind per node. Above the limit, the least
 // recently used entities are stopped as by [PassivateAfter]. The limit is checked about once a
-// second, so it may be exceeded briefly. By default there is no limit.
+// second, so it may be exceeded briefly, and for as long as more entities than that are not idle, such
+// as those with stashed messages. By default there is no limit.
 func AtMost(entities int) Option { return option(func(h *kindOptions) { h.Limit = entities }) }
 
 // Remember restarts running entities on their new node after a move, without waiting for a message.

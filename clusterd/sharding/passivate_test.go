@@ -29,3 +29,55 @@ func TestAtMostWithSlowStops(t *testing.T) {
 		}
 	})
 }
+
+// door stashes its messages until it is opened.
+type door struct {
+	journal
+	open bool
+}
+
+func (d *door) Receive(c *actor.Context[*text], m *text) error {
+	if m.Value == "open" {
+		d.open = true
+		c.Unstash()
+	}
+	if !d.open {
+		return c.Stash()
+	}
+	return d.journal.Receive(c, m)
+}
+
+func TestStashPreventsPassivation(t *testing.T) {
+	for name, option := range map[string]Option{"PassivateAfter": PassivateAfter(time.Minute), "AtMost": AtMost(2)} {
+		t.Run(name, func(t *testing.T) {
+			inWorld(t, func(t *testing.T, w *world) {
+				kind := actor.NewKind("door", func(string) actor.Behavior[*text] { return new(door) })
+				a := w.start("a:1", with(kind, option))
+				w.decide(0)
+				w.settle()
+				wantRunning := func(want int) {
+					t.Helper()
+					if got := stats(a).Kinds[0].Entities; got != want {
+						t.Fatalf("%d entities run, want %d", got, want)
+					}
+				}
+				const closed = 3
+				for i := range closed {
+					ref(a, kind, fmt.Sprint(i)).Tell(&text{Value: "early"})
+				}
+				time.Sleep(5 * time.Second)
+				w.ask(ref(a, kind, "without a stash"), "open")
+				time.Sleep(15 * time.Minute)
+				wantRunning(closed)
+				for i := range closed {
+					w.ask(ref(a, kind, fmt.Sprint(i)), "open")
+					if got := w.ask(ref(a, kind, fmt.Sprint(i)), "read"); got != "open,early" {
+						t.Errorf("entity %d has %q, want the stashed message too", i, got)
+					}
+				}
+				time.Sleep(2 * time.Minute)
+				wantRunning(map[string]int{"AtMost": 2}[name])
+			})
+		})
+	}
+}

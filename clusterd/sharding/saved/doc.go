@@ -46,9 +46,9 @@
 // # Passivation and deletion
 //
 // Unless the kind has sharding.PassivateAfter, sharding.AtMost or sharding.Remember, an entity is passivated after 15
-// minutes without a message. This default spares an entity with subscriptions, watches, children, a stash, or a timer
-// that cannot move. With any option, an entity is not passivated while it may have unsaved changes, or a timer is due
-// within the interval.
+// minutes without a message. This default spares an entity with subscriptions, watches, children, or a timer that
+// cannot move. With any option, an entity is not passivated while it has stashed messages or may have unsaved changes,
+// or a timer is due within the interval.
 //
 // Context.Stop, or a supervisor's stop after an error, keeps the saved state and drops the timers.
 // [Delete] removes both. Deleting or purging the typed

@@ -137,8 +137,8 @@ type idleCheck uint32
 // by then, though the entity may not know.
 const maxOwingSeconds = 600
 
-// passivateIfIdle stops an entity that has nothing to do. One that has background work, an unanswered ask or
-// unsaved changes counts as used. It runs on the entity's goroutine.
+// passivateIfIdle stops an entity that has nothing to do. One that has background work, stashed messages, an
+// unanswered ask or unsaved changes counts as used. It runs on the entity's goroutine.
 func (e *entity) passivateIfIdle(last uint32) {
 	if e.stopIfIdle(last) {
 		e.tokens.Passivated.Add(1)
