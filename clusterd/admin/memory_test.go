@@ -98,8 +98,24 @@ func (n *note) Receive(_ *actor.Context[time.Duration], size time.Duration) erro
 	return nil
 }
 
+// sealedNote is a note that ignores all messages but the first.
+type sealedNote struct{ note }
+
+func (n *sealedNote) Receive(c *actor.Context[time.Duration], size time.Duration) error {
+	c.Become(actor.Func(func(*actor.Context[time.Duration], time.Duration) error { return nil })())
+	return n.note.Receive(c, size)
+}
+
 func TestStopChecksAddUpTheStates(t *testing.T) {
-	notes := actor.NewKind("note", func(string) actor.Behavior[time.Duration] { return new(note) })
+	testStopChecks(t, func(string) actor.Behavior[time.Duration] { return new(note) })
+}
+
+func TestStopChecksAddUpTheStatesAfterBecome(t *testing.T) {
+	testStopChecks(t, func(string) actor.Behavior[time.Duration] { return new(sealedNote) })
+}
+
+func testStopChecks(t *testing.T, newNote func(string) actor.Behavior[time.Duration]) {
+	notes := actor.NewKind("note", newNote)
 	runNodes(t, 3, func(int) clusterd.Config {
 		return clusterd.Config{Services: []clusterd.Service{sharding.Host(notes)}}
 	}, nil, func(r *rig) {

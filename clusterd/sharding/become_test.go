@@ -27,13 +27,14 @@ func (s *standIn) Receive(c *actor.Context[*text], m *text) error {
 	return s.mover.Receive(c, m)
 }
 
-// An entity is remembered whatever it has become. Its state moves if it has its first behavior.
+// An entity is remembered whatever it has become. The state of its first behavior moves, and not that
+// of a mover of another type.
 func TestMoveAfterBecome(t *testing.T) {
 	for name, c := range map[string]struct {
 		lines []string
 		want  string
 	}{
-		"another behavior": {[]string{"away"}, ""},
+		"another behavior": {[]string{"away"}, "away"},
 		"the first again":  {[]string{"away", "back", "more"}, "away,more"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -44,10 +44,11 @@
 //
 // Only a leave moves an entity that would lose its state. Otherwise its slot stays, for all colocated
 // kinds, and another slot moves instead if there is one. That applies to the running entities of a kind that
-// lacks [Mover] or has called Become, unless the kind accepts a restart anyway: it has [PassivateAfter],
-// [AtMost], [Remember] or [Always], or its behavior is an empty struct without Become, timers, watches,
-// subscriptions and children. If this leaves a node with less than half its share of a kind's entities,
-// pandoctl status has the warning node_underused.
+// lacks [Mover], unless the kind accepts a restart anyway: it has [PassivateAfter], [AtMost], [Remember] or
+// [Always], or its behavior is an empty struct without Become, timers, watches, subscriptions and children.
+// A kind that has Mover stays once an entity on the node has called Become, unless Always lists several entities.
+// If this leaves a node with less than half its share of a kind's entities, pandoctl status has the warning
+// node_underused.
 //
 // A node refuses states that would fill its heap beyond 90% of its limit; see actor.System. Those entities stay
 // where they are, until the members change again. A leaving node offers them to every other host instead. If none has

@@ -91,7 +91,7 @@ func (h hostService[M]) install(n node) error {
 			return fmt.Errorf("sharding: %w", err)
 		}
 	}
-	opts.Measure = encodedSize
+	opts.StateOf, opts.Encode = stateOf, encodeState
 	opts.Prepare = (&movableKind{name: h.kind.Name, sys: n.System()}).prepare
 	router.Host(s.tokens, h.kind, opts.Options)
 	return nil

@@ -192,6 +192,22 @@ func TestDiscardedStatesAreLoggedOnce(t *testing.T) {
 	}
 }
 
+func TestLeaveAfterBecomeKeepsStatesAndWarnsOnce(t *testing.T) {
+	runScores(t, 2, func(s *scores) {
+		ids := s.idsOn(2, becomingScores, 100)
+		s.play(becomingScores, ids, 3)
+		if err := s.Node(2).Close(); err != nil {
+			s.T.Error(err)
+		}
+		if got := s.takeWarnings("discarded"); len(got) != 1 || !strings.Contains(got[0], `from Become discarded"`) || !strings.Contains(got[0], "kind=becoming count=100 ") {
+			s.T.Errorf("got warnings %q, want one about 100 behaviors", got)
+		}
+		if n := s.lost(1, becomingScores, ids, 3); n > 0 {
+			s.T.Errorf("%d entities have lost their state", n)
+		}
+	}, sharding.Host(becomingScores))
+}
+
 func TestStoppingEveryNode(t *testing.T) {
 	for _, nodes := range []int{1, 2} {
 		for how, discarded := range map[string]int{"Close": 10, "Shutdown": 0} {

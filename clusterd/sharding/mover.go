@@ -11,7 +11,6 @@ import (
 //
 // Snapshot is called on the entity's goroutine after its last message and before Stopped, and returns nil
 // if there is no state to move. Restore is called on the new node before Started and the first message.
-// Snapshot is not called on a behavior that was installed with Become.
 //
 // A move keeps the mailbox and stash of any entity. If its state moves, so do its timers, watches and
 // subscriptions. Its other fields and its children belong to the instance, and Started rebuilds them.
@@ -37,6 +36,15 @@ import (
 //
 // Snapshot must not block, because it delays the move of all entities in the slot. If Restore
 // fails, the entity does not start, and the next attempt receives the same state.
+//
+// # Become
+//
+// A behavior from Become belongs to the instance. After a move or restart, the entity continues with its state and a
+// new behavior from the constructor, and a move logs a warning with the kind and the count. Started can call Become
+// again, if the state has the phase.
+//
+// The state is that of the constructor's behavior, which later ones can reach through a pointer. A later behavior takes
+// that role over if it embeds its own [Movable] of the same type or, for other Movers, has the same type.
 //
 // # Timers
 //

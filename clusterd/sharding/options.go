@@ -82,7 +82,7 @@ func OnRole(role string) Option { return option(func(h *kindOptions) { h.role = 
 const savedIdle = 15 * time.Minute
 
 func (h *kindOptions) completeSaving() {
-	h.Saving.StateOf, h.Saving.SetState = stateOf, setState
+	h.Saving.SetState = setState
 	if h.Idle == 0 && h.Limit == 0 && !h.Remember {
 		h.Idle, h.Saving.KeepLive = savedIdle, true
 	}

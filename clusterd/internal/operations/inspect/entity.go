@@ -137,8 +137,19 @@ func Encoded(data []byte, limit int) Value {
 	return Value{fmt.Sprintf("%+q", data[:n]), len(data) - n}
 }
 
+// JSON is a value that is encoded already. Its strings may have invalid UTF-8.
+type JSON []byte
+
+// unescapeHTML undoes the escapes of encoding/json for HTML. The first pair skips an escaped backslash.
+var unescapeHTML = strings.NewReplacer(`\\`, `\\`, `\u003c`, "<", `\u003e`, ">", `\u0026`, "&")
+
 // Format returns a user's value as compact JSON.
 func Format(v any, limit int) (Value, error) {
+	if data, ok := v.(JSON); ok {
+		value := Text(data, limit)
+		value.Text = unescapeHTML.Replace(value.Text)
+		return value, nil
+	}
 	if m, ok := v.(proto.Message); ok {
 		text, err := protojson.Marshal(m)
 		if err != nil {

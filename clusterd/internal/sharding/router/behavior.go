@@ -37,6 +37,7 @@ type behavior[M any] struct {
 	kind     *actor.Kind[M]
 	entity   *entity
 	user     actor.Behavior[M] // nil until started
+	owner    actor.Behavior[M] // the behavior that has the entity's state; it differs from user only after Become
 	first    actor.Behavior[M] // the behavior from the kind's constructor; nil until Become is called
 	restored bool              // it started with a restored state
 }
@@ -66,7 +67,7 @@ func (b *behavior[M]) Started(c *actor.Context[M]) error {
 		return err // entity.state is kept for the next attempt
 	}
 	b.entity.tokens.failedStarts.remove(b.entity.queue)
-	b.entity.setInspector(b.user)
+	b.entity.queue.behavior = b
 	b.entity.started, b.restored, b.entity.state = true, b.entity.state.GetType() != "", nil
 	return nil
 }
@@ -88,6 +89,7 @@ func (e *entity) prepareRestart() error {
 
 func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 	b.user = b.kind.New(b.entity.queue.id)
+	b.owner = b.user
 	if b.user == nil {
 		return fmt.Errorf("sharding: the constructor of kind %q returned no behavior", b.kind.Name)
 	}
@@ -151,29 +153,11 @@ func (b *behavior[M]) Receive(c *actor.Context[M], m M) error {
 	return err
 }
 
-// Package actor finds this method by type assertion.
-func _[M any]() {
-	var _ interface{ ReplaceWrapped(actor.Behavior[M]) } = (*behavior[M])(nil)
-}
-
-// ReplaceWrapped is called by Context.Become, so that the wrapper stays in place.
-func (b *behavior[M]) ReplaceWrapped(next actor.Behavior[M]) {
-	if b.entity.queue.saver != nil {
-		panic(errBecomeIsLost)
-	}
-	if b.first == nil {
-		b.first = b.user
-		b.entity.queue.slot.host.losesState.Store(true)
-	}
-	b.user = next
-	b.entity.setInspector(next)
-}
-
 // Stopped takes the snapshot if the entity moves or restarts, then calls the user's Stopped. An entity that
 // never started keeps the state that it arrived with. So does a mover that stops itself before
 // its first message.
 func (b *behavior[M]) Stopped(c *actor.Context[M], cause error) {
-	b.entity.setInspector(nil)
+	b.entity.queue.behavior = nil
 	if b.user == nil && !b.entity.started { // if it had started, prepareRestart has failed, and Remember still applies
 		return
 	}
@@ -206,7 +190,7 @@ func (b *behavior[M]) saveState() {
 	loss := b.stateLoss()
 	if loss == nil {
 		var err error
-		if state, err = b.snapshot(b.user.(mover)); err != nil {
+		if state, err = b.snapshot(b.owner.(mover)); err != nil {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
 			q.slot.host.losesState.Store(true)
@@ -215,6 +199,8 @@ func (b *behavior[M]) saveState() {
 	}
 	if loss != nil && b.entity.isMoving() {
 		q.slot.host.countDiscarded(1, loss)
+	} else if !b.hasFirstBehavior() && b.entity.isMoving() {
+		q.slot.host.reverted.Add(1)
 	}
 	b.entity.setState(state)
 }
@@ -222,12 +208,9 @@ func (b *behavior[M]) saveState() {
 // keepState takes the snapshot of a behavior that has failed, for its successor on this node or another. A
 // supervisor of the program's own restarts an entity without its state, unless that is saved.
 func (b *behavior[M]) keepState() {
-	e, first := b.entity, b.first
-	if first == nil {
-		first = b.user
-	}
+	e := b.entity
 	var state *shardpb.Entity
-	if m, ok := first.(mover); ok && e.started && (e.queue.slot.host.Supervisor == nil || e.queue.saver != nil) {
+	if m, ok := b.owner.(mover); ok && e.started && (e.queue.slot.host.Supervisor == nil || e.queue.saver != nil) {
 		var err error
 		if state, err = b.snapshot(m); err != nil {
 			e.tokens.log.Error("entity restarted without its state", "kind", b.kind.Name, "id", e.queue.id, "error", err)
@@ -244,12 +227,6 @@ func (e *entity) setState(state *shardpb.Entity) {
 		state = &shardpb.Entity{Id: e.queue.id}
 	}
 	e.state = state
-}
-
-// hasFirstBehavior reports whether the behavior is the one that the kind made. The state of another
-// might not suit its Restore.
-func (b *behavior[M]) hasFirstBehavior() bool {
-	return b.first == nil || reflect.ValueOf(b.user).Comparable() && b.user == b.first
 }
 
 // Terminated calls the user's Terminated, if there is one.

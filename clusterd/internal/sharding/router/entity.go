@@ -104,7 +104,7 @@ func (e *entity) LogAttrs() []any { return []any{"kind", e.queue.slot.kind, "id"
 // becoming dead letters.
 func (e *entity) Close(func(any)) {
 	e.queue.arrival = nil
-	e.setInspector(nil)
+	e.queue.behavior = nil
 	e.queue.saver.end()
 	e.finalizeState()
 	e.closeSubscriptions()

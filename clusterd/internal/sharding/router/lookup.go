@@ -61,31 +61,40 @@ func contentsOf(ctx context.Context, e *entity, stuck bool) *inspect.Contents {
 	return inspect.Note("the state of an in-memory entity cannot be read while its handler is running")
 }
 
-// setInspector records the entity's current behavior, which may be nil. The kind holds it, so that only
-// entities with an inspector pay for the reference.
-func (e *entity) setInspector(behavior any) {
-	e.queue.behavior = behavior
-	if i, ok := behavior.(Inspector); ok {
-		e.queue.slot.host.inspectors.Store(e, i)
-	} else {
-		e.queue.slot.host.inspectors.Delete(e)
-	}
-}
-
 // readContents runs on the entity's goroutine.
 func (e *entity) readContents() *inspect.Contents {
-	i, ok := e.queue.slot.host.inspectors.Load(e)
-	switch {
-	case !e.started || e.stopping || e.mustPause():
+	current, owner := e.runningBehaviors()
+	if current == nil || e.mustPause() {
 		return inspect.Note("the entity is starting, stopping or waiting for its node's lease")
-	case !ok && e.queue.saver != nil:
-		return inspect.Note("the entity is running; its last save is the entity of the kind " + e.queue.slot.host.Saving.Store + " with this ID")
-	case !ok:
-		return inspect.Note("the entity is running; to show its state, implement sharding.Inspector")
+	}
+	k := e.queue.slot.host
+	read := k.stateReader(current, owner)
+	if read == nil {
+		return inspect.Note("the entity is running; to show its state, embed sharding.Movable or implement sharding.Inspector")
 	}
 	e.beginCall()
 	defer e.endCall()
 	c := new(inspect.Contents)
-	meter.Run(e, func() { c.SetState(func() (any, error) { return i.(Inspector).InspectState(), nil }) })
+	meter.Run(e, func() { c.SetState(read) })
+	if k.Saving != nil {
+		c.Notef("this is the state in memory; its last save is the entity of the kind %s with this ID", k.Saving.Store)
+	}
 	return c
+}
+
+// stateReader returns the function that reads what operators see of an entity, or nil. An Inspector may hide a part of
+// the state, so that of the owner still applies after Become.
+func (k *kind) stateReader(current, owner any) func() (any, error) {
+	for _, behavior := range []any{current, owner} {
+		if i, ok := behavior.(Inspector); ok {
+			return func() (any, error) { return i.InspectState(), nil }
+		}
+	}
+	if state := k.StateOf(owner); state != nil {
+		return func() (any, error) {
+			data, err := k.Encode(state)
+			return inspect.JSON(data), err
+		}
+	}
+	return nil
 }

@@ -12,8 +12,11 @@ import (
 // Callers hold the lock.
 func (s *slot) isPinned() bool {
 	k := s.host
-	if k == nil || s.liveEntities == 0 || k.acceptsRestart() {
+	if k == nil || s.liveEntities == 0 {
 		return false
+	}
+	if k.acceptsRestart() {
+		return k.losesPhase.Load() && len(k.Always) <= 1 // several would all stay on the cluster's first node
 	}
 	return k.losesState.Load() || !k.hasMovers.Load() && !k.hasEmpty.Load()
 }
@@ -36,6 +39,14 @@ func (k *kind) noteBehavior(behavior any) {
 		k.hasEmpty.Store(true)
 	default:
 		k.losesState.Store(true)
+	}
+}
+
+// noteBecome records that an entity has replaced its first behavior.
+func (k *kind) noteBecome(first any) {
+	k.losesState.Store(true)
+	if _, moves := first.(mover); moves {
+		k.losesPhase.Store(true)
 	}
 }
 

@@ -39,7 +39,7 @@ type queue struct {
 	arrival    *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
 	finish     *finish           // nil unless the entity postpones its stop; owned by its goroutine
 	saver      *saver            // of the last entity, if the kind is saved; owned by its goroutine
-	behavior   any               // the user's, while it runs; owned by the entity's goroutine
+	behavior   userBehaviors     // nil unless the entity runs; owned by the entity's goroutine
 	epoch      uint64            // the slot's epoch when the entity started
 	lastUsed   atomic.Uint32     // when the last message came, by the clock of Tokens
 	inMailbox  atomic.Int32      // messages in the mailbox; counted only with MaxQueue

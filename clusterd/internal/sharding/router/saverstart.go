@@ -16,7 +16,7 @@ import (
 // restore precedes the user's Started. The caller calls afterStarted if that succeeds, and then endStart in any case.
 func (s *saver) restore(ctx context.Context, behavior any, isRestart bool) (afterStarted func(), err error) {
 	s.touch()
-	state := s.kind.Saving.StateOf(behavior)
+	state := s.kind.StateOf(behavior)
 	if err := s.copy.Accepts(state); err != nil {
 		return nil, fmt.Errorf("saved: %T %w", behavior, err)
 	}
@@ -98,7 +98,7 @@ func (s *saver) takeOver(ctx context.Context, behavior any, snapshot *shardpb.En
 	restored, err := s.copy.Decode(ctx, int(saved.GetVersion()), data.GetValue())
 	switch {
 	case err == nil:
-		s.kind.Saving.SetState(s.kind.Saving.StateOf(behavior), restored)
+		s.kind.Saving.SetState(s.kind.StateOf(behavior), restored)
 	case saved != nil && !saved.GetUnstorable() || !s.restoreUnstorable(behavior, snapshot):
 		if saved.GetUnstorable() { // no attempt would do better, so the next one loads the copy
 			s.reportLoss(fmt.Errorf("%w, nor read by this program: %w", ErrUnstorable, err))
@@ -122,7 +122,7 @@ func (s *saver) restoreUnstorable(behavior any, snapshot *shardpb.Entity) bool {
 	if restore(behavior, snapshot) != nil {
 		return false
 	}
-	version, _, err := s.encode(s.kind.Saving.StateOf(behavior))
+	version, _, err := s.encode(s.kind.StateOf(behavior))
 	from := int(snapshot.GetSaved().GetVersion())
 	return err != nil && (from == 0 || from == version)
 }

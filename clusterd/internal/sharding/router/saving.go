@@ -21,7 +21,6 @@ type Saving struct {
 	Store    string                                        // the name of the typed kind that has the copies
 	Open     func(kind, id string, sys *actor.System) Copy // is called once for each run of an entity
 	Check    func(*actor.System) error                     // is called once all services of the node are installed
-	StateOf  func(behavior any) any                        // returns a pointer to the state of a behavior, or nil
 	SetState func(state, restored any)                     // replaces a state; both are pointers of one type
 	KeepLive bool                                          // passivation spares entities that have something that is not saved
 }

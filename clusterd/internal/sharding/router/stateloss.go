@@ -14,17 +14,13 @@ import (
 // The reasons why a move discards an entity's state.
 var (
 	lossNoMover  = "the behavior does not implement Mover; embed sharding.Movable in it"
-	lossBecome   = "the behavior was replaced with Become"
 	lossSnapshot = "Snapshot failed"
 	lossNoHost   = "no other member hosts the kind"
 )
 
-// stateLoss returns why a move would discard the state of the current behavior, or nil.
+// stateLoss returns why a move would discard the entity's state, or nil.
 func (b *behavior[M]) stateLoss() *string {
-	if !b.hasFirstBehavior() {
-		return &lossBecome
-	}
-	if _, ok := b.user.(mover); !ok {
+	if _, ok := b.owner.(mover); !ok {
 		return &lossNoMover
 	}
 	return nil
@@ -102,7 +98,7 @@ func (t *Tokens) isLastHost(kind string) bool {
 	})
 }
 
-// LogDiscarded logs how many states of each kind have been discarded by moves since the last call. The
+// LogDiscarded logs how many states and behaviors of each kind moves have discarded since the last call. The
 // view's number keeps the throttled log from taking two membership changes for one.
 func (t *Tokens) LogDiscarded(kinds ...string) {
 	for _, name := range kinds {
@@ -110,6 +106,10 @@ func (t *Tokens) LogDiscarded(kinds ...string) {
 		if n := k.discarded.Swap(0); n > 0 {
 			t.log.Warn("entity states discarded", "kind", name, "count", n, "reason", *k.discardReason.Load(), "view", t.View().Number,
 				"remedy", "keep the state in a sharding.Movable, and save it or start another host first; a kind that has nothing to lose can embed sharding.Movable[struct{}]")
+		}
+		if n := k.reverted.Swap(0); n > 0 {
+			t.log.Warn("entity behaviors from Become discarded", "kind", name, "count", n, "view", t.View().Number,
+				"remedy", "a moved entity continues with its state and the constructor's behavior; keep its phase in the state")
 		}
 	}
 }

@@ -73,10 +73,15 @@ func meanStateSize(ctx context.Context, list []*entity) int {
 	return sum / max(n, 1)
 }
 
-// stateSize runs on the entity's goroutine.
-func (e *entity) stateSize() int {
-	if measure := e.queue.slot.host.Measure; measure != nil && e.started && !e.stopping {
-		return measure(e.queue.behavior)
+// stateSize returns the size of the entity's State in a move, or 0 if it has none that can be encoded. Snapshot cannot
+// serve here, because a program's own may assume that the behavior has ended. It runs on the entity's goroutine.
+func (e *entity) stateSize() (size int) {
+	defer func() { _ = recover() }() // a state's own marshaler may panic, which a move would report
+	k := e.queue.slot.host
+	_, owner := e.runningBehaviors()
+	if state := k.StateOf(owner); state != nil {
+		data, _ := k.Encode(state)
+		size = len(data)
 	}
-	return 0
+	return size
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -125,17 +124,17 @@ type Options struct {
 
 	MaxQueue int // how many messages may wait for an entity; 0 = any number
 
-	Supervisor actor.Supervisor         // decides about entities that have started; nil = restart with the same state
-	Prepare    func(behavior any) error // is called with each new behavior, and may refuse it; optional
-	Measure    func(behavior any) int   // returns the size of a running behavior's state in bytes, or 0; optional
-	Saving     *Saving                  // nil unless the entities keep a stored copy
+	Supervisor actor.Supervisor                // decides about entities that have started; nil = restart with the same state
+	Prepare    func(behavior any) error        // is called with each new behavior, and may refuse it; optional without StateOf
+	StateOf    func(behavior any) any          // returns a pointer to the State of a behavior's Movable, or nil
+	Encode     func(state any) ([]byte, error) // returns such a state as a move encodes it
+	Saving     *Saving                         // nil unless the entities keep a stored copy
 }
 
 // kind is a kind that runs here.
 type kind struct {
 	Options
 	meter          *meter.Kind
-	inspectors     sync.Map            // from *entity to Inspector
 	always         map[uint16][]string // Options.Always by slot
 	spawn          func(*entity) error // starts the actor
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
@@ -157,6 +156,8 @@ type kind struct {
 	hasMovers     atomic.Bool            // an entity has started with a behavior that implements Mover
 	hasEmpty      atomic.Bool            // one has started with an empty struct that does not
 	losesState    atomic.Bool            // one has had something that a move discards; see [slot.isPinned]
+	losesPhase    atomic.Bool            // one that implements Mover has called Become
+	reverted      atomic.Int64           // behaviors from Become that moves have ended, and that are not logged yet
 	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
 	discardReason atomic.Pointer[string] // of the last one
 	stranded      atomic.Int64           // states without another host that are not counted as discarded yet
