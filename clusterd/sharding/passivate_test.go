@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pando-go/pando/actor"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 )
 
 // flusher needs several scans for idle entities to stop.
@@ -61,18 +62,18 @@ func TestStashPreventsPassivation(t *testing.T) {
 						t.Fatalf("%d entities run, want %d", got, want)
 					}
 				}
-				const closed = 3
+				closed := longtest.Pick(3, 5000)
 				for i := range closed {
 					ref(a, kind, fmt.Sprint(i)).Tell(&text{Value: "early"})
 				}
 				time.Sleep(5 * time.Second)
 				w.ask(ref(a, kind, "without a stash"), "open")
-				time.Sleep(15 * time.Minute)
+				time.Sleep(12 * time.Minute)
 				wantRunning(closed)
 				for i := range closed {
 					w.ask(ref(a, kind, fmt.Sprint(i)), "open")
 					if got := w.ask(ref(a, kind, fmt.Sprint(i)), "read"); got != "open,early" {
-						t.Errorf("entity %d has %q, want the stashed message too", i, got)
+						t.Fatalf("entity %d has %q, want the stashed message too", i, got)
 					}
 				}
 				time.Sleep(2 * time.Minute)

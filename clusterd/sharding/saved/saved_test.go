@@ -207,6 +207,17 @@ func TestManyIdleEntitiesStopWithSlowStore(t *testing.T) {
 	})
 }
 
+func TestLookupShowsUnsavedChanges(t *testing.T) {
+	w := new(world)
+	w.run(t, 1, func() {
+		w.do("a", "add", 4711)
+		c := router.Of(w.Node(1).System()).Lookup(w.T.Context(), "counter", "a", true).Contents
+		if c.State == nil || !strings.Contains(c.State.Text, "4711") || !strings.Contains(strings.Join(c.Notes, ""), "last save") {
+			w.T.Errorf("got the state %v and the notes %q, want the count and where it is saved", c.State, c.Notes)
+		}
+	})
+}
+
 func TestDefaultPassivation(t *testing.T) {
 	for name, tt := range map[string]struct {
 		opts []sharding.Option
