@@ -1,6 +1,7 @@
 package plainjson
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"reflect"
@@ -39,6 +40,9 @@ type decoder struct {
 
 	failure        // for Unmarshal
 	dropped string // for Unmarshal: a field that the type lacks
+
+	senderFields *fieldLists // for UnmarshalState; may be nil
+	links        *linkReader // nil unless a state has links
 }
 
 // entrySpace holds the key and the value of a map's entry while they are decoded.
@@ -48,13 +52,18 @@ type entrySpace struct {
 }
 
 func (d *decoder) value(s *schema, v reflect.Value, depth int) (ok bool) {
+	if d.links != nil && d.peek() == '#' && !d.label(v) {
+		return false
+	}
 	start := d.pos
 	switch kind := v.Kind(); {
 	case depth > d.maxDepth:
 		return d.check(errTooDeep)
 	case s.opaque && !d.extended:
 		return d.postpone()
-	case s.custom && d.extended:
+	case d.links != nil && d.peek() == '&':
+		return d.link(s, v, depth+1) || d.check(cmp.Or(d.err, errMalformed))
+	case s.custom && d.extended && (d.links == nil || !s.isList()):
 	case s.isTime:
 		ok = d.time(v)
 	case s.isRef:
@@ -108,6 +117,12 @@ func (d *decoder) object(s *schema, v reflect.Value, depth int) bool {
 	var seen fieldSet
 	var dropped string
 	for more := d.peek() != '}'; more; more = d.accept(',') {
+		if d.links != nil && d.peek() == '^' {
+			if !d.embedded(s, v, &seen, depth) {
+				return false
+			}
+			continue
+		}
 		start := d.pos
 		f := d.fieldName(s, seen.next)
 		ok := f != nil
@@ -151,7 +166,10 @@ func (d *decoder) field(f *field, v reflect.Value, depth int) bool {
 		}
 		v = v.Field(i)
 	}
-	if f.stringified {
+	if f.embedded { // its type may be unexported
+		v = reflect.NewAt(v.Type(), v.Addr().UnsafePointer()).Elem()
+	}
+	if f.stringified && (d.links == nil || !isMark(d.peek())) {
 		return d.stringified(f.schema, v) || d.failIn(f)
 	}
 	return d.value(f.schema, v, depth) || d.failIn(f)
@@ -193,6 +211,9 @@ func (d *decoder) list(s *schema, v reflect.Value, depth int) bool {
 	}
 	d.enclose(s, "[")
 	n, isSlice := 0, v.Kind() == reflect.Slice
+	if start := d.pos - len("["); isSlice && d.links != nil && d.peek() != ']' {
+		v.Grow(d.links.commas[start] + 1) // links may point into it, so it must not move
+	}
 	for more := d.peek() != ']'; more; more = d.accept(',') {
 		if isSlice && !d.extend(v) {
 			return false
@@ -213,7 +234,7 @@ func (d *decoder) list(s *schema, v reflect.Value, depth int) bool {
 }
 
 func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
-	if !d.accept('{') || !d.makeMap(v) {
+	if !d.accept('{') || v.IsNil() && !d.makeMap(v) {
 		return false
 	}
 	if d.accept('}') {
@@ -232,7 +253,12 @@ func (d *decoder) dictionary(s *schema, v reflect.Value, depth int) bool {
 		if !d.key(s, entry.key) || !d.accept(':') || !d.value(s.elem, entry.elem, depth) || !d.reserveEntry(s, v.Len()) {
 			return false
 		}
-		v.SetMapIndex(entry.key, entry.elem)
+		if d.links != nil && s.elem.holdsLinks {
+			d.links.entries = append(d.links.entries, mapEntry{v, entry})
+			entry = d.takeEntrySpace(s)
+		} else {
+			v.SetMapIndex(entry.key, entry.elem)
+		}
 	}
 	d.spare = entry
 	return d.accept('}')

@@ -18,11 +18,15 @@ import (
 // maxPooledBytes keeps one large value from occupying memory for as long as small ones follow.
 const maxPooledBytes = 1 << 20
 
-// encoder is the state of [Append]. Each method appends a value, and returns false after a failure.
+// encoder is the state of [Append] or [AppendState]. Each method appends a value, and returns false after a failure.
 type encoder struct {
 	failure
 	out  []byte
 	open map[reference]bool // the pointers, slices and maps around the current value, below shallowDepth
+
+	isState bool
+	omitted []*schema   // for a state: the structs of which it has omitted a field
+	links   *linkWriter // nil unless a state needs links
 }
 
 // reference identifies the target of a pointer, slice or map.
@@ -32,13 +36,36 @@ type reference struct {
 	len    int
 }
 
+// referenceOf ignores the name of a pointer or map type, because an assignment can change that.
+func referenceOf(s *schema, v reflect.Value) reference {
+	switch v.Kind() {
+	case reflect.Pointer:
+		return reference{schema: s.elem, at: v.Pointer()}
+	case reflect.Slice:
+		return reference{schema: s, at: v.Pointer(), len: v.Len()}
+	}
+	return reference{at: v.Pointer()}
+}
+
+// locationOf returns the reference of a pointer to v.
+func locationOf(s *schema, v reflect.Value) reference {
+	return reference{schema: s, at: v.UnsafeAddr()}
+}
+
 var encoders = sync.Pool{New: func() any { return new(encoder) }}
+
+func (e *encoder) release() {
+	if e.links = nil; cap(e.out) <= maxPooledBytes {
+		encoders.Put(e)
+	}
+}
 
 func (e *encoder) value(s *schema, v reflect.Value, depth int) bool {
 	switch kind := v.Kind(); {
 	case depth > maxDepth:
 		return e.check(errTooDeep)
-	case s.custom:
+	case e.links != nil && e.link(s, v):
+	case s.custom && (e.links == nil || !s.isList()):
 		return e.marshal(v)
 	case s.isTime:
 		t, _ := reflect.TypeAssert[time.Time](v)
@@ -78,10 +105,7 @@ func (e *encoder) marshal(v reflect.Value) bool {
 
 // acyclic is like nullable, but fails for a value that contains itself.
 func (e *encoder) acyclic(s *schema, v reflect.Value, depth int) bool {
-	r := reference{schema: s, at: v.Pointer()}
-	if v.Kind() == reflect.Slice {
-		r.len = v.Len()
-	}
+	r := referenceOf(s, v)
 	if e.open[r] {
 		return e.check(errTooDeep)
 	}
@@ -114,17 +138,25 @@ func (e *encoder) nullable(s *schema, v reflect.Value, depth int) bool {
 
 func (e *encoder) object(s *schema, v reflect.Value, depth int) bool {
 	e.out = append(e.out, '{')
-	for _, f := range s.fields {
-		elem, err := v.FieldByIndexErr(f.index)
-		if err != nil || f.omitEmpty && isEmpty(elem) || f.omitZero && isZero(f, elem) {
-			continue // an error means that the field is behind a nil embedded pointer
+	for i := 0; i < len(s.members); i++ {
+		f := s.members[i]
+		elem, err := v.FieldByIndexErr(f.index) // an error means that the field is behind a nil embedded pointer
+		if f.embedded && (err != nil || !e.links.hasIdentity(f.schema, elem)) {
+			continue
 		}
+		if err != nil || (f.omitEmpty && isEmpty(elem) || f.omitZero && isZero(f, elem)) && !e.links.needs(f.schema, elem) {
+			if e.isState && !slices.Contains(e.omitted, s) {
+				e.omitted = append(e.omitted, s)
+			}
+			continue
+		}
+		i += f.promotes
 		e.out = append(separate(e.out), f.key...)
 		start := len(e.out)
 		if !e.value(f.schema, elem, depth) {
 			return e.failIn(f)
 		}
-		if f.stringified && string(e.out[start:]) != "null" {
+		if f.stringified && string(e.out[start:]) != "null" && !isMark(e.out[start]) {
 			text := string(e.out[start:])
 			e.out = e.out[:start]
 			e.text(text)

@@ -10,6 +10,8 @@ import (
 var (
 	errMalformed = errors.New("malformed JSON")
 	errTooDeep   = errors.New("the value is cyclic or nested too deeply")
+
+	errTooManyCopies = errors.New("the type cannot share a value that is cyclic, or too large to copy for each use")
 )
 
 // maxPath limits the number of fields that an error names.

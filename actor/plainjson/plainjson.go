@@ -17,8 +17,10 @@
 // unmarshaler, a struct with a tag option whose meaning depends on the version of Go, and a type that CheckState
 // refuses.
 //
-// [UnmarshalFunc] is for stored values, which are standard JSON. [CheckType] finds the types whose values would lose
-// data, and [Declare] names the types that travel without registration. All functions are safe for concurrent use.
+// [AppendState] and [UnmarshalState] are for the states of in-memory entities, and also keep shared pointers, shared
+// maps and cycles. [UnmarshalFunc] is for stored values, which are standard JSON. [CheckType] finds the types whose
+// values would lose data, and [Declare] names the types that travel without registration. All functions are safe for
+// concurrent use.
 package plainjson
 
 import (
@@ -43,16 +45,11 @@ func Append(b []byte, v any) ([]byte, error) {
 	}
 	e := encoders.Get().(*encoder) // has a buffer of its own, so that b grows only once
 	*e = encoder{out: e.out[:0]}
-	var err error
-	if e.value(schemaOf(reflect.TypeOf(v)), reflect.ValueOf(v), 0) {
-		b = append(b, e.out...)
-	} else {
-		err = e.describe()
+	defer e.release()
+	if !e.value(schemaOf(reflect.TypeOf(v)), reflect.ValueOf(v), 0) {
+		return b, e.describe()
 	}
-	if cap(e.out) <= maxPooledBytes {
-		encoders.Put(e)
-	}
-	return b, err
+	return append(b, e.out...), nil
 }
 
 // Unmarshal reverses [Append]. v must point to a zero value, which must not be used after an error. Unmarshal

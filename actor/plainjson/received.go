@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// This file has the part of the decoder that only [Unmarshal] uses. It decides what [decodePlain] would give up on.
+// This file has the part of the decoder that [decodePlain] does not use. It decides what that would give up on.
 
 // unusual decodes the value at start again, after the plain methods have declined it.
 func (d *decoder) unusual(s *schema, v reflect.Value, start int) bool {
@@ -21,6 +21,12 @@ func (d *decoder) unusual(s *schema, v reflect.Value, start int) bool {
 	switch {
 	case !ok:
 		return d.check(errMalformed)
+	case s.custom && d.links != nil:
+		plain, ok := d.links.flatten(nil, raw, 0)
+		if !ok {
+			return d.check(errTooManyCopies)
+		}
+		return d.check(json.Unmarshal(plain, v.Addr().Interface()))
 	case s.custom:
 		return d.check(json.Unmarshal(bytes.Clone(raw), v.Addr().Interface()))
 	case raw[0] == '{' || raw[0] == '[':
@@ -89,14 +95,14 @@ func (d *decoder) otherMember(s *schema, start int, dropped *string) (f *field, 
 	if *dropped == "" && !slices.Contains([]string{"null", "false", "0", `""`, "[]", "{}"}, string(raw)) {
 		*dropped = string(name)
 	}
-	return nil, ok && json.Valid(raw)
+	return nil, ok && (d.links != nil || json.Valid(raw))
 }
 
 // allowDropping fails if the object for the struct v, which had a field that v lacks, also lacked one that v has.
 func (d *decoder) allowDropping(s *schema, v reflect.Value, seen *fieldSet, dropped string) bool {
 	for _, f := range s.fields {
 		// An error means that the field is behind an embedded pointer, which the sender may have left nil.
-		if _, err := v.FieldByIndexErr(f.index); err == nil && !f.omitEmpty && !f.omitZero && !seen.has(f.position) {
+		if _, err := v.FieldByIndexErr(f.index); err == nil && !seen.has(f.position) && !d.senderFields.mayOmit(f, dropped) {
 			return d.check(fmt.Errorf("the sender's type has the field %.100q and lacks %q, so a field was renamed or it is another type; "+
 				"keep the old name in a json tag, or add and remove fields in separate upgrades", dropped, f.name))
 		}

@@ -21,6 +21,14 @@ type schema struct {
 	byName     map[string]*field // the same fields by JSON name
 	emptySlice reflect.Value     // a slice of this type that is not nil, and has no capacity
 
+	// members has the fields, with each embedded struct or pointer ahead of those that it promotes.
+	members []*field
+
+	isLink       bool // it is a map, or a pointer to a type with a size
+	isTarget     bool // a link within the root type points to this type
+	holdsLinks   bool // it is a link, or leads to one
+	holdsTargets bool // it leads to a field or element whose type is a target
+
 	slotBytes, separateBytes int64 // of an entry of a map; see [entryBytes]
 
 	textKeys    bool // it is a map whose keys have UnmarshalText
@@ -41,6 +49,9 @@ type field struct {
 
 	stringified bool // the option "string" applies to its type
 	hasIsZero   bool // the option "omitzero" calls a method
+
+	embedded bool // it is only a member of its struct's schema, and its name is its path in Go
+	promotes int  // the number of members behind it that it contains
 }
 
 var (
@@ -65,6 +76,7 @@ func newSchema(t reflect.Type) *schema {
 	b := schemaBuilder{schemas: map[reflect.Type]*schema{}}
 	s := b.build(t)
 	b.markOpaque()
+	b.markLinks()
 	return s
 }
 
@@ -83,7 +95,7 @@ func (b *schemaBuilder) build(t reflect.Type) *schema {
 		s.custom = true
 	case kind == reflect.Struct:
 		s.byName = map[string]*field{}
-		b.addFields(s, t, nil)
+		b.addFields(s, t, nil, "")
 	case kind == reflect.Map:
 		s.elem, s.opaque = b.build(t.Elem()), hasMethods(t.Key())
 		s.textKeys = reflect.PointerTo(t.Key()).Implements(reflect.TypeFor[encoding.TextUnmarshaler]())
@@ -104,8 +116,8 @@ func hasMethods(t reflect.Type) bool {
 	return t == numberType || Calls(t, jsonMarshaler) || Calls(t, jsonUnmarshaler) || Calls(t, textMarshaler) || Calls(t, textUnmarshaler)
 }
 
-// addFields adds the fields of the struct t to s. If t is embedded, index leads to it from s.
-func (b *schemaBuilder) addFields(s *schema, t reflect.Type, index []int) {
+// addFields adds the fields of the struct t to s. If t is embedded, index and path lead to it from s.
+func (b *schemaBuilder) addFields(s *schema, t reflect.Type, index []int, path string) {
 	for declared := range t.Fields() {
 		tag, inner := declared.Tag.Get("json"), declared.Type
 		if tag == "-" || !declared.IsExported() && !declared.Anonymous {
@@ -122,8 +134,13 @@ func (b *schemaBuilder) addFields(s *schema, t reflect.Type, index []int) {
 		if !known || f.stringified && hasMethods(inner) || flattened && (options != "" || hasMethods(inner)) {
 			s.custom = true // the meaning depends on the version of Go
 		}
+		s.members = append(s.members, f)
 		if flattened {
-			b.addFields(s, inner, f.index)
+			f.embedded, f.name, f.schema = true, path+declared.Name, b.build(declared.Type)
+			f.key = `^"` + f.name + `":`
+			before := len(s.members)
+			b.addFields(s, inner, f.index, f.name+".")
+			f.promotes = len(s.members) - before
 			continue
 		}
 		name = cmp.Or(name, declared.Name)
@@ -177,6 +194,37 @@ func (b *schemaBuilder) markOpaque() {
 			changed = changed || s.holdsOpaque
 		}
 	}
+}
+
+// markLinks completes the fields about links and targets. It repeats like markOpaque.
+func (b *schemaBuilder) markLinks() {
+	for changed := true; changed; {
+		changed = false
+		mark := func(flag *bool, value bool) { *flag, changed = *flag || value, changed || value && !*flag }
+		for _, s := range b.schemas { // order: the result is the same
+			kind := s.typ.Kind()
+			s.isLink = kind == reflect.Map || kind == reflect.Pointer && s.typ.Elem().Size() > 0
+			mark(&s.holdsLinks, s.isLink)
+			inner := func(part *schema) {
+				mark(&s.holdsLinks, part.holdsLinks)
+				mark(&s.holdsTargets, part.holdsTargets || part.isTarget && !s.isLink)
+			}
+			if s.elem != nil && (kind != reflect.Slice || s.isList()) {
+				mark(&s.elem.isTarget, s.isLink && kind == reflect.Pointer)
+				inner(s.elem)
+			}
+			for _, f := range s.members {
+				if !s.custom {
+					inner(f.schema)
+				}
+			}
+		}
+	}
+}
+
+// isList reports whether the type is a slice without methods of its own, and not of bytes.
+func (s *schema) isList() bool {
+	return s.elem != nil && s.typ.Kind() == reflect.Slice && s.elem.typ.Kind() != reflect.Uint8
 }
 
 // isAllOpaque reports whether the type is opaque, or only points to or lists opaque values.
