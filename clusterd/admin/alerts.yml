@@ -80,6 +80,13 @@ groups:
     annotations:
       summary: "The cluster is still shutting down."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
+  - alert: PandoNotFinalized
+    expr: pando_problems{code="not_finalized"} > 0
+    for: 30m
+    labels: {severity: warning, code: not_finalized}
+    annotations:
+      summary: "The program uses a feature that does not work until the protocol version is finalized."
+      description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
   - alert: PandoCertificateExpiring
     expr: pando_problems{code="certificate_expiring"} > 0
     for: 15m

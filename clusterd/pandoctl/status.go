@@ -92,7 +92,7 @@ func printStatus(w io.Writer, o overview) {
 	}
 	summary := fmt.Sprintf("cluster %s as %s sees it: members %d, view %d", name, v.Node, len(v.Members), v.View)
 	keepsData := slices.ContainsFunc(v.Members, func(m adminapi.Member) bool { return inspect.KeepsData(m.Meta) })
-	if keepsData { // actors need no finalized version
+	if keepsData { // actors rarely need a finalized version, and then report a problem
 		summary += fmt.Sprintf(", finalized protocol %d", v.FinalizedProtocol)
 	}
 	row(w, summary)

@@ -93,6 +93,8 @@ func (n *fakeNode) PublishMeta(key, value string) error {
 }
 func (n *fakeNode) MayAct() bool { return !n.fenced.Load() }
 
+func (n *fakeNode) Finalized() uint32 { return member.Protocol }
+
 func (n *fakeNode) MayBeReplaced() bool { return n.fenced.Load() }
 func (n *fakeNode) Poke(string)         { n.do(func() { n.tick = time.Now() }) }
 func (n *fakeNode) Self() clusterd.Member {

@@ -9,6 +9,7 @@ import (
 	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/internal/membership/core"
+	"github.com/pando-go/pando/clusterd/internal/operations/health"
 	"github.com/pando-go/pando/clusterd/internal/sharding/router"
 	"github.com/pando-go/pando/clusterd/slots"
 	"github.com/pando-go/pando/seedjoin/member"
@@ -21,6 +22,7 @@ const serviceName = "slots"
 type nodeState interface {
 	System() *actor.System
 	MayAct() bool
+	Finalized() uint32
 	Self() clusterd.Member
 	View() clusterd.View
 }
@@ -92,7 +94,9 @@ func (h hostService[M]) install(n node) error {
 		}
 	}
 	opts.StateOf, opts.Encode = stateOf, encodeState
-	opts.Prepare = (&movableKind{name: h.kind.Name, sys: n.System()}).prepare
+	movables := &movableKind{name: h.kind.Name, sys: n.System(), finalized: n.Finalized}
+	health.Register(n.System(), movables.findings)
+	opts.Prepare = movables.prepare
 	router.Host(s.tokens, h.kind, opts.Options)
 	return nil
 }

@@ -18,9 +18,9 @@ import (
 // The state and what moves with it also survive the restart after a handler's error or panic, unless the
 // kind has [WithSupervisor]. The state then includes what that handler has changed.
 //
-// If Snapshot fails, the entity moves without its state, and the node logs that. If the node was leaving and
-// another host took over, clusterd.Node.Run and Err also return the error, so that a script stops a deploy
-// after one node.
+// If Snapshot fails, the node logs that. The entity keeps running where it is, unless its node is leaving. It then
+// moves without its state, and if another host took over, clusterd.Node.Run and Err return the error, so that a
+// script stops a deploy after one node.
 //
 // Only a leave moves the running entities of a kind that would lose its state; see the package's section
 // Rebalancing. On each node, that is so once an entity of the kind lacks Mover, calls Become or fails its
@@ -31,7 +31,7 @@ import (
 // The last host of a kind discards the states when it leaves. It first waits half a second for
 // another host to appear, and up to half of the time for the leave while one is joining.
 //
-// If another entity of the slot is slow to stop, the state may first be restored on the same node.
+// If another entity of the slot is slow to stop or fails its Snapshot, the state may first be restored on the same node.
 // Snapshot is then called again when the slot moves.
 //
 // Snapshot must not block, because it delays the move of all entities in the slot. If Restore

@@ -67,7 +67,7 @@ func newService(n node) (*service, error) {
 	health.Register(n.System(), s.findings)
 	var err error
 	s.tokens, err = router.NewTokens(router.TokensConfig{
-		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced,
+		System: n.System(), MayAct: n.MayAct, MayBeReplaced: n.MayBeReplaced, Finalized: n.Finalized,
 		Poke: func() { n.Poke(serviceName) }, SlotsStopped: s.closed.add, SlotsRefused: s.slotsRefused,
 		Step: func(in placement.Input) { s.inputs.add(in); n.Poke(serviceName) },
 	})

@@ -65,6 +65,9 @@
 // Such a state still moves if sharding.Movable can encode it, although possibly not to another entity.Version. Otherwise
 // the entity returns to its last save, and a node logs that.
 //
+// A move or restart keeps the pointers and maps that a state shares, except in a move to another entity.Version. The
+// stored copy has a separate value for each, and cannot hold a cycle.
+//
 // A node that stops waits for its last saves while the store makes progress, and for 5 s otherwise. If one fails,
 // clusterd.Node.Run and Err return the error, unless the entity has moved to a host that stays.
 //

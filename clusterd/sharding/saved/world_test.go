@@ -138,12 +138,13 @@ type program struct {
 // world is a cluster of counters. Its first nodes store the copies, and any further ones run the counters.
 type world struct {
 	*clustertest.Kit
-	stores  int // the number of nodes that only store; 0 = every node does both
-	nodes   int // at the start
-	opts    []sharding.Option
-	unsaved bool           // new nodes lack the option
-	program func() program // replaces the counters
-	version string
+	stores   int // the number of nodes that only store; 0 = every node does both
+	nodes    int // at the start
+	opts     []sharding.Option
+	unsaved  bool           // new nodes lack the option
+	program  func() program // replaces the counters
+	version  string
+	protocol uint32 // the newest that the nodes speak; 0 = the current one
 
 	broken       atomic.Bool // all disks refuse writes
 	failsToStart atomic.Bool
@@ -198,6 +199,7 @@ func (w *world) config(i int) clusterd.Config {
 		p = w.program()
 	}
 	cfg := clusterd.Config{Version: w.version, Logger: slog.New(slog.NewTextHandler(w, &slog.HandlerOptions{Level: slog.LevelWarn}))}
+	cfg.Harness.Protocol = w.protocol
 	shards := durable.Config{Shards: 2}
 	if w.stores == 1 || w.nodes < 3 {
 		shards.Replicas = 1

@@ -23,6 +23,7 @@ import (
 	"github.com/pando-go/pando/clusterd/pubsub"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
+	"github.com/pando-go/pando/seedjoin/member"
 )
 
 // TestPlainValues checks plain Go values in messages, in the states of sharding.Movable and in JSON topics.
@@ -129,6 +130,7 @@ func runPlain(t *testing.T, f func(*plainCluster)) {
 			Services: []clusterd.Service{pubsub.Host(), sharding.Host(c.holders)},
 			Logger:   slog.New(slog.DiscardHandler), // most dead letters are intended, and the others fail the test
 		}
+		cfg.Harness.Protocol = member.MinProtocol // states have another form once the upgrade is finalized
 		cfg.Transport.Codecs = []remote.Codec{verbatim{}}
 		if node == 2 {
 			cfg.Transport.Codecs = []remote.Codec{remote.JSON(map[string]any{"released.Order": changedOrder{}})}

@@ -23,7 +23,8 @@ type Pins struct {
 	Slots *slotset.Set
 }
 
-// Refused reports the slots of a [Release] with KeepPinned that are pinned, and keep running.
+// Refused reports the slots of a [Release] with KeepPinned that keep running, because they are pinned or a
+// snapshot has failed. The node may have begun to leave since the Release.
 type Refused Pins
 
 func (Pins) body()     {}
@@ -45,7 +46,11 @@ func (m *Machine) handleRefused(now time.Time, in Refused) error {
 	s := in.Slots.Clone()
 	s.Intersect(&k.stopping)
 	k.stopping.Subtract(s)
+	k.stalled.Subtract(s)
 	k.held.Union(s)
+	if !m.view.isUp(m.cfg.Self) {
+		m.releaseNext(k)
+	}
 	s.Union(&k.pinned)
 	return m.setPins(now, Pins{in.Kind, s})
 }

@@ -39,7 +39,7 @@ func (b *behavior[M]) snapshot(m mover) (state *shardpb.Entity, err error) {
 	if q := b.entity.queue; q.saver != nil {
 		state, err = q.saver.snapshot(m)
 	} else {
-		state, err = snapshot(m, q.id)
+		state, err = b.entity.snapshot(m)
 	}
 	if state != nil {
 		state.Timers, _, _ = b.entity.SaveTimers(timerObstacle(m, b.user), time.Now())

@@ -18,7 +18,7 @@ import (
 
 // Host makes this node run entities of a kind. It is called before traffic.
 func Host[M any](t *Tokens, k actor.Kind[M], o Options) {
-	t.kinds[k.Name] = &kind{Options: o, meter: t.Meter.Kind(k.Name), always: bySlot(o.Always), spawn: func(e *entity) error {
+	t.kinds[k.Name] = &kind{Options: o, meter: t.Meter.Kind(k.Name), always: bySlot(o.Always), finalized: t.cfg.Finalized, spawn: func(e *entity) error {
 		e.queue.saver = newSaver(e)
 		_, err := actor.Spawn(t.sys, "", func() actor.Behavior[M] { return &behavior[M]{kind: &k, entity: e} },
 			actor.WithMailbox(func() pa.Mailbox { return e }),
@@ -193,7 +193,6 @@ func (b *behavior[M]) saveState() {
 		if state, err = b.snapshot(b.owner.(mover)); err != nil {
 			b.entity.tokens.log.Error("entity moved without its state", "kind", b.kind.Name, "id", q.id, "error", err)
 			loss = &lossSnapshot
-			q.slot.host.losesState.Store(true)
 			b.entity.noteSnapshotError(err)
 		}
 	}
@@ -248,13 +247,9 @@ type mover interface {
 type Mover = mover
 
 // snapshot asks a behavior for its state. Without one it returns nil.
-func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {
-	defer func() {
-		if r := recover(); r != nil {
-			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
-		}
-	}()
-	state, err := m.Snapshot()
+func snapshot(m mover, id string) (*shardpb.Entity, error) {
+	var state proto.Message
+	err := catchPanic(func() (err error) { state, err = m.Snapshot(); return err })
 	if err != nil || state == nil || !state.ProtoReflect().IsValid() { // IsValid is false for a nil pointer
 		return nil, err
 	}
@@ -263,6 +258,15 @@ func snapshot(m mover, id string) (_ *shardpb.Entity, err error) {
 		return nil, err
 	}
 	return &shardpb.Entity{Id: id, Type: string(state.ProtoReflect().Descriptor().FullName()), State: data}, nil
+}
+
+func catchPanic(f func() error) (err error) {
+	defer func() {
+		if r := recover(); r != nil {
+			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
+		}
+	}()
+	return f()
 }
 
 // errNoMover means that another version of the program took the snapshot. Retrying the start would not

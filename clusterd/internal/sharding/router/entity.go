@@ -57,6 +57,7 @@ const (
 	stateFinal      // see [entity.finalizeState]
 	ended           // its actor has ended, and it is emptying its mailbox
 	awaitsCallbacks // see [entity.continueFinishing]; it gets messages, and must not be detached
+	stayed          // it has canceled a stop; see [entity.cancelStop]
 )
 
 // has reports whether a flag is set. Callers hold the lock.
@@ -160,7 +161,7 @@ func (e *entity) InvokeSystemMessage(msg any) {
 		e.detachItself()
 		return
 	case *pa.Stop:
-		if e.postponeStop() {
+		if e.postponeStop() || e.cancelStop() {
 			return
 		}
 		e.keepStash()

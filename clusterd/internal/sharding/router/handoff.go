@@ -157,7 +157,7 @@ func (t *Tokens) handleRelease(a placement.Release) *placement.Stopped {
 			sh.Unlock()
 			continue
 		}
-		s.release = &release{slot: s, patience: reopenAfter}
+		s.release = &release{slot: s, patience: reopenAfter, refusable: a.KeepPinned}
 		s.beginClosing(now)
 		if ok, movedState := t.tryFinishClosing(s); ok {
 			out.Slots.Add(number)

@@ -18,7 +18,7 @@ import (
 // spawns.
 func (t *Tokens) startEntity(q *queue) {
 	e := &entity{tokens: t, queue: q, state: q.restored}
-	q.entity, q.state, q.restored, q.gaveUp = e, starting, nil, false
+	q.entity, q.state, q.restored, q.early, q.gaveUp = e, starting, nil, nil, false
 	_, q.epoch = t.Home(q.slot.kind, q.slot.slot)
 	q.lastUsed.Store(t.clockAt(time.Now())) // an entity that has moved here may get no message for a while
 	if q.alwaysRuns != nil {
@@ -68,7 +68,7 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 	if s.state != closing {
 		s.host.hasStopped.Store(true)
 	}
-	straggler := e.has(moving) && s.isReopened()
+	straggler := e.has(moving) && s.state == here // its slot was reopened, or stays
 	// A Terminated overtakes buffered messages, and may do so at every start.
 	worked := e.gotMessage || e.gotTerminated && len(q.inbound) == 0
 	startFailed := q.state != stopping && (!worked || e.fault != nil)
@@ -98,7 +98,7 @@ func (t *Tokens) handleEntityStopped(e *entity) {
 		q.retry = nil
 	}
 	t.scheduleRestart(q)
-	closesAgain := straggler && s.stragglerStopped()
+	closesAgain := straggler && s.isReopened() && s.stragglerStopped()
 	closed, movedState := t.tryFinishClosing(s)
 	t.drain(q)
 	t.refuseAll(s, lost, reason)

@@ -15,6 +15,9 @@ func (s *slot) isPinned() bool {
 	if k == nil || s.liveEntities == 0 {
 		return false
 	}
+	if k.failsSnapshots() {
+		return true
+	}
 	if k.acceptsRestart() {
 		return k.losesPhase.Load() && len(k.Always) <= 1 // several would all stay on the cluster's first node
 	}

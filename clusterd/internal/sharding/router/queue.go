@@ -38,6 +38,7 @@ type queue struct {
 	gate       shedding.Gate     // owned by the entity's goroutine
 	arrival    *shardpb.Arrived  // the marker that its timers and watches wait for; owned by the entity's goroutine
 	finish     *finish           // nil unless the entity postpones its stop; owned by its goroutine
+	early      *shardpb.Entity   // see [entity.snapshotEarly]; owned by the entity's goroutine
 	saver      *saver            // of the last entity, if the kind is saved; owned by its goroutine
 	behavior   userBehaviors     // nil unless the entity runs; owned by the entity's goroutine
 	epoch      uint64            // the slot's epoch when the entity started

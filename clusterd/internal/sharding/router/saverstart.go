@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
+	"github.com/pando-go/pando/actor/plainjson"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 )
 
@@ -95,10 +97,17 @@ func (s *saver) takeOver(ctx context.Context, behavior any, snapshot *shardpb.En
 		return false, fmt.Errorf("saved: the moved state is a %s, which Movable did not make", snapshot.GetType())
 	}
 	saved := snapshot.GetSaved()
-	restored, err := s.copy.Decode(ctx, int(saved.GetVersion()), data.GetValue())
+	plain, hasLinks := plainjson.FlattenState(data.GetValue())
+	restored, err := any(nil), errOnlyLinks
+	if len(plain) > 0 {
+		restored, err = s.copy.Decode(ctx, int(saved.GetVersion()), plain)
+	}
 	switch {
 	case err == nil:
 		s.kind.Saving.SetState(s.kind.StateOf(behavior), restored)
+		if hasLinks || len(data.ProtoReflect().GetUnknown()) > 0 {
+			s.restoreLinks(behavior, snapshot)
+		}
 	case saved != nil && !saved.GetUnstorable() || !s.restoreUnstorable(behavior, snapshot):
 		if saved.GetUnstorable() { // no attempt would do better, so the next one loads the copy
 			s.reportLoss(fmt.Errorf("%w, nor read by this program: %w", ErrUnstorable, err))
@@ -116,15 +125,31 @@ func (s *saver) takeOver(ctx context.Context, behavior any, snapshot *shardpb.En
 	return saved.GetUnchanged(), nil
 }
 
+var errOnlyLinks = errors.New("it has a cycle, or is too large without its sharing")
+
+// restoreLinks replaces the state that the copy has decoded with the one that has its sharing. Movable converts no
+// versions, so a state of another version stays as a load would give it.
+func (s *saver) restoreLinks(behavior any, snapshot *shardpb.Entity) {
+	version, _, _ := s.encode(s.kind.StateOf(behavior))
+	err := errors.New("it has another version")
+	if from := int(snapshot.GetSaved().GetVersion()); from == 0 || from == version {
+		err = restore(behavior, snapshot)
+	}
+	if q := s.entity.queue; err != nil {
+		s.entity.tokens.log.Warn("moved state has copies in place of its shared values", "kind", q.slot.kind, "id", q.id, "error", err,
+			"remedy", "restore the shared pointers and maps in Started")
+	}
+}
+
 // restoreUnstorable lets Movable restore a state with a value that only it can encode, such as NaN. It reports whether
 // that was the case. Movable converts no versions, and must not admit any other state that the copy has refused.
 func (s *saver) restoreUnstorable(behavior any, snapshot *shardpb.Entity) bool {
 	if restore(behavior, snapshot) != nil {
 		return false
 	}
-	version, _, err := s.encode(s.kind.StateOf(behavior))
+	version, data, err := s.encode(s.kind.StateOf(behavior))
 	from := int(snapshot.GetSaved().GetVersion())
-	return err != nil && (from == 0 || from == version)
+	return cmp.Or(err, s.copy.Fits(Content{State: data})) != nil && (from == 0 || from == version)
 }
 
 // movableType is the type of a Movable's snapshot. A saved entity uses it too, so that it can move to a node that

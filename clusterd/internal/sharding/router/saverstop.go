@@ -46,7 +46,10 @@ func (s *saver) snapshot(m mover) (state *shardpb.Entity, err error) {
 	if c := s.frozen; c != nil && c.State != nil {
 		data, _ := proto.Marshal(wrapperspb.Bytes(c.State)) // bytes are always valid
 		state = &shardpb.Entity{Id: id, Type: movableType, State: data, Saved: &shardpb.Saved{Version: uint32(c.Version)}}
-	} else if state, err = snapshot(m, id); state == nil {
+		if e := s.entity; e.failed || e.tokens.movesLinks() {
+			state, _ = e.withLinks(m, state, nil) // it returns only the error that it is given
+		}
+	} else if state, err = s.entity.snapshot(m); state == nil {
 		return nil, err
 	} else {
 		state.Saved = new(shardpb.Saved)

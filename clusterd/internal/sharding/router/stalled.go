@@ -30,6 +30,7 @@ type release struct {
 	// patience is how long the slot stays closed. It doubles each time, or slow entities that take
 	// turns would keep the slot here forever.
 	patience   time.Duration
+	refusable  bool // the node was not leaving, so the slot may stay; see [entity.cancelStop]
 	stalled    bool
 	stragglers int32 // the number of entities that a reopened slot waits for
 }
@@ -90,6 +91,14 @@ func (t *Tokens) reopen(r *release, now time.Time) {
 	}
 	straggler := s.anyRunningID()
 	r.stragglers, r.patience = s.liveEntities, 2*r.patience
+	t.resumeSlot(s)
+	t.drainSlot(s)
+	t.log.Warn("entities did not stop in time", "kind", s.kind, "id", straggler,
+		"error", "the move waits until its handler returns; run long tasks with actor.Go")
+}
+
+// resumeSlot reverses [slot.beginClosing]. Callers hold the lock, and drain the slot afterwards.
+func (t *Tokens) resumeSlot(s *slot) {
 	s.state = here
 	s.host.heldSlots.Add(1)
 	for _, state := range s.savedStates {
@@ -99,9 +108,6 @@ func (t *Tokens) reopen(r *release, now time.Time) {
 	}
 	s.savedStates = nil
 	t.markAlwaysRunning(s)
-	t.drainSlot(s)
-	t.log.Warn("entities did not stop in time", "kind", s.kind, "id", straggler,
-		"error", "the move waits until its handler returns; run long tasks with actor.Go")
 }
 
 // isReopened reports whether a slot runs here only until its stragglers have stopped. Callers hold

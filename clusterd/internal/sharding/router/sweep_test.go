@@ -53,7 +53,7 @@ func newAlone(t testing.TB, o Options, entities int) *alone {
 		t.Fatal(err)
 	}
 	a := &alone{closed: make(chan placement.Stopped, 1)}
-	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, MayBeReplaced: func() bool { return false }, Poke: func() {}, SlotsStopped: func(s placement.Stopped) { a.closed <- s }}); err != nil {
+	if a.Tokens, err = NewTokens(TokensConfig{System: sys, MayAct: a.mayAct, MayBeReplaced: func() bool { return false }, Finalized: func() uint32 { return LinksProtocol }, Poke: func() {}, SlotsStopped: func(s placement.Stopped) { a.closed <- s }}); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {

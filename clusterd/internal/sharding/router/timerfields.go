@@ -99,12 +99,21 @@ func strayTimer(p position, path string, seen map[position]bool) string {
 func timersIn(behavior reflect.Value) []actor.Timer {
 	f := timerFinder{seen: map[pointer]bool{}}
 	f.walk(behavior, outsideState)
+	for i := 0; i < len(f.queue); i++ {
+		f.walkParts(f.queue[i].value, f.queue[i].at)
+	}
 	return f.found
 }
 
 type timerFinder struct {
 	found []actor.Timer
-	seen  map[pointer]bool // an unmarshaler can create cycles
+	seen  map[pointer]bool // a state can have cycles
+	queue []placedValue    // pointers and maps, so that a long chain needs no stack
+}
+
+type placedValue struct {
+	value reflect.Value
+	at    place
 }
 
 type pointer struct {
@@ -116,12 +125,17 @@ func (f *timerFinder) walk(v reflect.Value, at place) {
 	if at == inOtherField || !v.IsValid() || !holdsTimer(v.Type()) {
 		return
 	}
+	if v.Kind() != reflect.Pointer && v.Kind() != reflect.Map {
+		f.walkParts(v, at)
+	} else if p := (pointer{v.Type(), v.Pointer()}); !f.seen[p] {
+		f.seen[p], f.queue = true, append(f.queue, placedValue{v, at})
+	}
+}
+
+func (f *timerFinder) walkParts(v reflect.Value, at place) {
 	switch v.Kind() {
 	case reflect.Pointer:
-		if p := (pointer{v.Type(), v.Pointer()}); !f.seen[p] {
-			f.seen[p] = true
-			f.walk(v.Elem(), at)
-		}
+		f.walk(v.Elem(), at)
 	case reflect.Slice, reflect.Array, reflect.Map:
 		for _, element := range v.Seq2() { // order: timers are independent
 			f.walk(element, at)

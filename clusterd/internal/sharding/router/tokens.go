@@ -61,6 +61,7 @@ type TokensConfig struct {
 	System        *actor.System
 	MayAct        func() bool             // the node has its lease
 	MayBeReplaced func() bool             // other nodes may be running its entities
+	Finalized     func() uint32           // returns the finalized protocol version
 	Poke          func()                  // asks for a Tick soon
 	Step          func(placement.Input)   // passes an input to the machine soon; called on any goroutine
 	SlotsStopped  func(placement.Stopped) // reports that the entities of slots have stopped; called on any goroutine
@@ -137,6 +138,7 @@ type kind struct {
 	meter          *meter.Kind
 	always         map[uint16][]string // Options.Always by slot
 	spawn          func(*entity) error // starts the actor
+	finalized      func() uint32       // TokensConfig.Finalized
 	nextScanAt     time.Time           // for passivation; owned by the node's goroutine
 	nextIdleScanAt time.Time           // the same while the kind is within its limit
 	scanning       atomic.Bool         // a scan for idle entities runs
@@ -158,6 +160,7 @@ type kind struct {
 	losesState    atomic.Bool            // one has had something that a move discards; see [slot.isPinned]
 	losesPhase    atomic.Bool            // one that implements Mover has called Become
 	reverted      atomic.Int64           // behaviors from Become that moves have ended, and that are not logged yet
+	failedUnder   atomic.Uint32          // the finalized protocol version when a snapshot last failed in a join, or 0
 	discarded     atomic.Int64           // states that moves have discarded, and that are not logged yet
 	discardReason atomic.Pointer[string] // of the last one
 	stranded      atomic.Int64           // states without another host that are not counted as discarded yet

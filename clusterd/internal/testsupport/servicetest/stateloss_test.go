@@ -78,13 +78,14 @@ func mustAsk[R, M any](k *clustertest.Kit, to actor.Ref[M], m M) R {
 	return reply
 }
 
-type gaugeState struct{ Next *gaugeState }
+type gaugeState struct{ Parts []gaugeState }
 
 // gauges take the names of states that cannot move.
 var gauges = statefulKind("gauge", func(c *actor.Context[string], s *gaugeState, m string) {
 	switch m {
 	case "cycle":
-		s.Next = s
+		s.Parts = make([]gaugeState, 1)
+		s.Parts[0] = *s // a slice cannot contain itself
 	case "reset":
 		*s = gaugeState{}
 	}
@@ -149,14 +150,14 @@ func TestLeaveReportsAFailedSnapshotIfAnotherHostStays(t *testing.T) {
 		{"pandoctl leave", 2, command("/leave"), true, true},
 		{"pandoctl shutdown", 2, command("/shutdown"), false, false},
 		{"the last host", 1, closeFirst, false, true},
-		{"after a join has lost the states", 1, func(k *clustertest.Kit) {
+		{"after the states have failed in a join", 1, func(k *clustertest.Kit) {
 			k.Add()
 			time.Sleep(time.Second)
 			for id := range sharding.IDs(k.Node(1), "gauge") {
 				mustAsk[bool](k, gauges.Ref(k.Node(1).System(), id), "reset")
 			}
 			closeFirst(k)
-		}, false, true},
+		}, false, false},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			var log warnings

@@ -65,7 +65,7 @@ func refIn(sys *actor.System) actor.Ref[string] { return actor.EntityRef[string]
 func (r typedRows[T]) check(t testing.TB, sys *actor.System, v value[T], path string, got outcome, copied bool) {
 	t.Helper()
 	want := show(v.make(refIn(sys)))
-	if copied && v.arrives != nil {
+	if copied && v.arrives != nil && !(v.movesEqual && path == "move") {
 		want = show(v.arrives(refIn(sys)))
 	}
 	// These paths encode through a pointer, so they call the marshalers of a big.Int.

@@ -89,11 +89,17 @@ type value[T any] struct {
 	make func(actor.Ref[string]) T
 
 	arrives    func(actor.Ref[string]) T // the copy that arrives, if the contract allows a difference
+	movesEqual bool                      // that difference does not apply to a moving state
 	unstorable string                    // a part of the error of a typed entity
 }
 
 func is[T any](name string, v T) value[T] {
 	return value[T]{name: name, make: func(actor.Ref[string]) T { return v }}
+}
+
+func (v value[T]) exceptInMove() value[T] {
+	v.movesEqual = true
+	return v
 }
 
 func (v value[T]) as(arrives T) value[T] {
@@ -138,7 +144,7 @@ var plainValues = []value[Plain]{
 	is("empty map, omitempty", Plain{OmitMap: map[string]int{}}).as(Plain{}),
 	is("pointers to zero", Plain{P: new(int), OmitP: new(int)}),
 	is("pointer to a nil slice", Plain{PList: new([]int)}).as(Plain{}),
-	is("two pointers to one value", Plain{P: shared, Q: shared}).as(Plain{P: new(int), Q: new(int)}),
+	is("two pointers to one value", Plain{P: shared, Q: shared}).as(Plain{P: new(int), Q: new(int)}).exceptInMove(),
 	is("embedded structs, tags", Plain{Base: Base{1}, Extra: &Extra{}, Renamed: 2}),
 	is("omitted by its tag", Plain{Skipped: 1}).as(Plain{}),
 	is("*big.Int, *big.Rat", Plain{Big: new(big.Int).Lsh(big.NewInt(-1), 100), Rat: big.NewRat(1, 3)}),
