@@ -212,10 +212,10 @@ func AskThenIn[R, M any](ctx context.Context, c *Context[M], e Envelope, d time.
 }
 
 func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[string]string, then func(R, error) M) {
-	cell, w := c.cell, c.cell.core.expectCallback()
+	cell, w, marker := c.cell, c.cell.core.expectCallback(), c.cell.core.currentMarker()
 	fail := func(err error) {
 		var none R
-		cell.core.postFunc(func() { cell.handleResult(w, func() M { return then(none, err) }) })
+		cell.core.postFunc(func() { cell.handleResult(w, marker, func() M { return then(none, err) }) })
 	}
 	if e.to == nil && e.cell == nil {
 		fail(e.askError(ErrNoActor))
@@ -231,7 +231,7 @@ func askThen[R, M any](c *Context[M], e Envelope, d time.Duration, header map[st
 	}
 	corr, err := cell.core.addAsk(e.to, d, func(answer any) {
 		r, err := answerAs[R](e, answer)
-		cell.handleResult(w, func() M { return then(r, err) })
+		cell.handleResult(w, marker, func() M { return then(r, err) })
 	})
 	if err != nil {
 		fail(e.askError(err))

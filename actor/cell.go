@@ -59,6 +59,8 @@ func (c *cell[M]) receiveDirect() {
 	}
 	if err := c.behavior.Receive(&c.ctx, m); err != nil {
 		c.failMessage(err)
+	} else {
+		c.core.checkTimerFields(true)
 	}
 	c.afterMessage()
 }
@@ -102,7 +104,7 @@ func (c *cell[M]) rejectType() {
 
 // invoke calls Receive with m, the current message.
 func (c *cell[M]) invoke(m M) {
-	if err := safeCall(func() error { return c.behavior.Receive(&c.ctx, m) }); err != nil {
+	if err := safeCall(func() error { return c.core.afterHandler(c.behavior.Receive(&c.ctx, m)) }); err != nil {
 		c.failMessage(err)
 	}
 }
@@ -128,21 +130,29 @@ func (c *cell[M]) handle(t delivery) {
 }
 
 // handleAndReplay handles the message of a timer, and then what it has unstashed.
-func (c *cell[M]) handleAndReplay(m any) {
+func (c *cell[M]) handleAndReplay(t *timer, m any) {
 	if c.core.skipsTicks() {
 		return
 	}
-	c.handle(delivery{msg: m})
+	var successors *marker
+	if t.marked {
+		successors = &marker{typ: reflect.TypeOf(m)}
+	}
+	c.core.withMarker(successors, func() { c.handle(delivery{msg: m}) })
 	c.replayStash()
 }
 
 // handleResult handles what a function of Go or AskThen returns, unless that is None.
-func (c *cell[M]) handleResult(w *askWork, then func() M) {
+func (c *cell[M]) handleResult(w *askWork, successors *marker, then func() M) {
 	c.core.x.pending.callbacks--
 	c.core.noResult, c.core.x.pending.inCallback = false, w
-	if m := then(); !c.core.noResult {
-		c.handle(delivery{msg: m})
-	}
+	c.core.withMarker(successors, func() {
+		if m := then(); c.core.noResult {
+			c.core.checkTimerFields(true)
+		} else {
+			c.handle(delivery{msg: m})
+		}
+	})
 	if !c.core.failed {
 		c.core.x.pending.finishCallback()
 	}
@@ -203,6 +213,8 @@ func (c *cell[M]) stopsWithoutUserCode() bool {
 	_, ok := c.behavior.(Stopper[M])
 	return !ok && c.core.stash == nil
 }
+
+func (c *cell[M]) currentBehavior() any { return c.behavior }
 
 func (c *cell[M]) release() { c.new, c.behavior = nil, nil }
 

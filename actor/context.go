@@ -51,6 +51,7 @@ func (c *Context[M]) Reply(answer any) {
 		c.Fail(err)
 		return
 	}
+	c.cell.core.checkTimerFields(false)
 	c.cell.core.replyTo.reply(&c.cell.core, answer)
 }
 
@@ -150,7 +151,10 @@ func (c *Context[M]) Become(b Behavior[M]) {
 }
 
 // After delivers m to the actor after d, without a sender.
-func (c *Context[M]) After(d time.Duration, m M) Timer { return c.cell.schedule(d, 0, m) }
+func (c *Context[M]) After(d time.Duration, m M) Timer {
+	core := &c.cell.core
+	return core.schedule(c.cell.behavior, core.newTick(0, m), d)
+}
 
 // Every delivers m to the actor at intervals of d, starting after d. A late tick does not delay the
 // next. A tick is skipped if the previous one is still queued. Every panics if d is not positive.
@@ -158,7 +162,8 @@ func (c *Context[M]) Every(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Every(%v): the interval must be positive", d))
 	}
-	return c.cell.schedule(d, d, m)
+	core := &c.cell.core
+	return core.schedule(c.cell.behavior, core.newTick(d, m), d)
 }
 
 // None lets a callback passed to [Go] or [AskThen] indicate that the actor has no message to

@@ -28,23 +28,21 @@ func (c *Context[M]) Idle(d time.Duration, m M) Timer {
 	if d <= 0 {
 		panic(fmt.Sprintf("actor: Idle(%v): the interval must be positive", d))
 	}
-	core, msg := &c.cell.core, any(m)
-	core.checkTimerMessage(c.cell.behavior, msg)
-	t := core.newIdleTick(d, msg)
-	t.start(d)
-	return Timer{t}
+	core := &c.cell.core
+	return core.schedule(c.cell.behavior, core.newIdleTick(d, m), d)
 }
 
 // newIdleTick makes the timer of Idle.
 func (c *core) newIdleTick(d time.Duration, msg any) *timer {
-	return c.newIdleTimer(d, msg, func() { c.h.(typedHandler).handleAndReplay(msg) })
+	return c.newIdleTimer(d, msg, func(t *timer, msg any) { c.h.(typedHandler).handleAndReplay(t, msg) })
 }
 
 // newIdleTimer makes a timer that calls f, in the actor, after each d without a message. msg is what f delivers.
-func (c *core) newIdleTimer(d time.Duration, msg any, f func()) *timer {
+func (c *core) newIdleTimer(d time.Duration, msg any, f func(t *timer, msg any)) *timer {
 	t := c.newTimer(d, msg)
 	sig := &signal{gen: c.gen, carried: msg, run: func() {
-		if !t.dequeue() {
+		msg, deliver := t.dequeue()
+		if !deliver {
 			return
 		}
 		if left := time.Until(c.idleDue(t)); left > 0 {
@@ -52,7 +50,7 @@ func (c *core) newIdleTimer(d time.Duration, msg any, f func()) *timer {
 			return
 		}
 		t.reset(d)
-		f()
+		f(t, msg)
 	}}
 	t.idle, t.post = true, func() { c.postUser(sig) }
 	c.x.idle.enabled = true
@@ -104,7 +102,7 @@ func (c *core) SetReceiveTimeout(d time.Duration) {
 	}
 	c.CancelReceiveTimeout()
 	if d > 0 {
-		c.extra().receiveTimer = receiveTimer{c.newIdleTimer(d, nil, func() {
+		c.extra().receiveTimer = receiveTimer{c.newIdleTimer(d, nil, func(*timer, any) {
 			c.isUserMsg, c.msg = true, receiveTimeout
 			c.dispatch()
 			c.isUserMsg = false

@@ -11,7 +11,8 @@ import (
 // typedHandler is a [cell] of any message type.
 type typedHandler interface {
 	messageType() reflect.Type
-	handleAndReplay(msg any)
+	handleAndReplay(t *timer, msg any)
+	currentBehavior() any
 }
 
 // CheckOwn is [ServiceHandle.CheckType] for a message to this typed actor. Any goroutine may call it.
@@ -43,30 +44,26 @@ func (c *core) decodeOwn(typ string, data []byte) (any, error) {
 type timerMover interface {
 	// MovesTimers reports whether a timer that is set now is to move with the entity, and whether Started is running.
 	MovesTimers() (moves, inStarted bool)
+	// Behaviors returns the user's behavior that has the state, and the one from Become. Either may be nil.
+	Behaviors() (owner, installed any)
 }
 
 type typeSet map[reflect.Type]bool
 
-// checkTimerMessage panics if a timer would be lost in a move, because its message cannot travel. That fails the
-// handler on a single node too. Started is expected to renew the timers of the types that it uses.
-func (c *core) checkTimerMessage(behavior, msg any) {
-	entity, ok := behavior.(timerMover)
-	if !ok {
+// admitTimer records the origin of an entity's new timer. It panics if the timer would be lost in a move, because its
+// message cannot travel. That fails the handler on a single node too. Started is expected to renew the timers of the
+// types that it uses.
+func (c *core) admitTimer(entity timerMover, t *timer) {
+	moves, inStarted := entity.MovesTimers()
+	c.recordOrigin(t, inStarted)
+	if typ := reflect.TypeOf(t.msg); !moves || t.owner.started[typ] != nil || endsWithInstance(typ) {
 		return
 	}
-	switch moves, inStarted := entity.MovesTimers(); {
-	case !moves:
-	case inStarted:
-		s := c.timers()
-		if s.startedTypes == nil {
-			s.startedTypes = typeSet{}
-		}
-		s.startedTypes[reflect.TypeOf(msg)] = true
-	case !c.timers().startedTypes[reflect.TypeOf(msg)] && !endsWithInstance(reflect.TypeOf(msg)):
-		if err := c.CheckOwn(msg); err != nil {
-			panic(fmt.Errorf("actor: the timer could not move with the entity: %w", err))
-		}
+	if err := c.CheckOwn(t.msg); err != nil {
+		t.stop()
+		panic(fmt.Errorf("actor: the timer could not move with the entity: %w", err))
 	}
+	t.mustMove, t.owner.unchecked = true, entity
 }
 
 // instanceTypes caches endsWithInstance by reflect.Type.

@@ -1,111 +1,188 @@
 package actor
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/proto"
+	"github.com/pando-go/pando/actor/internal/actorpb"
 )
 
 // An entity's Started runs after each move and restart, and may set timers that were restored too. Each timer that it
-// sets therefore replaces at most one restored timer.
+// sets therefore replaces at most one restored timer. The doc of sharding.Mover has the rules.
 
-// messageKey is equal for equal messages. Values would not be, since refs and times change when they travel.
-type messageKey struct{ typ, content string }
+// marker marks the only timer of one type that Started sets, or the handler of a marked timer and its callbacks. The
+// next Started recognizes that timer even if it computes other numbers or times for the message.
+type marker struct {
+	typ  reflect.Type
+	last *timer
+}
 
-func (c *core) keyOf(msg any) messageKey {
-	typ, content, _ := c.encodeOwn(msg) // the type alone identifies a message that cannot travel
-	if m, ok := msg.(proto.Message); ok {
-		content, _ = proto.MarshalOptions{Deterministic: true}.Marshal(m)
+func (m *marker) mark(t *timer) {
+	t.marked = m.last == nil || m.last.marked && m.last.isStopped()
+	if m.last != nil {
+		m.last.marked = false
 	}
-	return messageKey{typ, string(content)}
+	m.last = t
 }
 
-// likeness is a way to recognize the restored timer that a new one renews. Their messages always have one type.
-type likeness struct {
-	content  bool // the messages are equal
-	stopped  bool // Started has stopped the restored timer
-	interval bool // the timers repeat alike
-}
-
-// likenesses are in the order of preference.
-var likenesses = [...]likeness{
-	{content: true, stopped: true}, {content: true, interval: true}, {content: true},
-	{stopped: true}, {interval: true}, {},
-}
-
-type timerKey struct {
-	message  messageKey
-	interval time.Duration
-	idle     bool
-}
-
-func (l likeness) key(t *timer, message messageKey) timerKey {
-	key := timerKey{message: messageKey{typ: message.typ}}
-	if l.content {
-		key.message = message
+// recordOrigin notes who sets a new timer of an entity.
+func (c *core) recordOrigin(t *timer, inStarted bool) {
+	s, typ := t.owner, reflect.TypeOf(t.msg)
+	m := s.marker
+	if t.origin = actorpb.Timer_HANDLER; inStarted {
+		if s.started == nil {
+			s.started = map[reflect.Type]*marker{}
+		}
+		if s.started[typ] == nil {
+			s.started[typ] = &marker{typ: typ}
+		}
+		t.origin, m = actorpb.Timer_STARTED, s.started[typ]
 	}
-	if l.interval {
-		key.interval, key.idle = t.interval, t.idle
+	if m != nil && m.typ == typ && c.isMarkable(typ) {
+		m.mark(t)
 	}
-	return key
 }
 
-// renewal is a timer that Started has set.
+// isMarkable reports whether a type says what a message means. Predeclared types, []byte and the type of all of the
+// actor's messages do not.
+func (c *core) isMarkable(t reflect.Type) bool {
+	isBasic := t == nil || t.PkgPath() == "" && t.Name() != "" || t == reflect.TypeFor[[]byte]()
+	return !isBasic && t != c.h.(typedHandler).messageType()
+}
+
+// currentMarker returns nil unless the actor is handling a marked timer, or a callback of its handler.
+func (c *core) currentMarker() *marker {
+	if c.x == nil || c.x.timers == nil {
+		return nil
+	}
+	return c.x.timers.marker
+}
+
+// withMarker runs a handler whose timers m marks. m may be nil.
+func (c *core) withMarker(m *marker, handler func()) {
+	if s := c.x.timers; m != nil && s != nil {
+		s.marker = m
+		defer func() { s.marker = nil }()
+	}
+	handler()
+}
+
+// renewal is a timer that Started has set. Its clock does not run yet.
 type renewal struct {
 	t       *timer
+	msg     any
 	message messageKey
-	byType  bool // the type of its message is enough to recognize it
 }
 
-// replaceRenewed stops the restored timers that Started has set again.
+// replaceRenewed stops the restored timers that Started has set again. It starts the new timers, except those that
+// have taken over a due time, which wait for ResumeTimers.
 func (c *core) replaceRenewed(restored []*restoredTimer) {
-	var renewals []renewal
-	for _, p := range c.pendingTimers() {
-		if p.started {
-			typ := reflect.TypeOf(p.msg)
-			renewals = append(renewals, renewal{p.t, c.keyOf(p.msg), !isBasic(typ) && typ != c.h.(typedHandler).messageType()})
-		}
+	s := c.timers()
+	renewals := s.renewals
+	s.restoring, s.renewals = false, nil
+	for i, n := range renewals {
+		n.t.renewing, renewals[i].message = false, c.keyOf(n.msg)
 	}
-	for _, l := range likenesses {
-		if len(renewals) > 0 {
-			renewals = l.replace(restored, renewals)
-		}
+	renewals = slices.DeleteFunc(renewals, func(n renewal) bool { return n.t.isStopped() })
+	slices.SortStableFunc(restored, func(a, b *restoredTimer) int { return cmp.Compare(a.rank(), b.rank()) })
+
+	renewals = replace(restored, renewals, func(_ any, key messageKey) messageKey { return key })
+	marked := slices.DeleteFunc(slices.Clone(restored), func(r *restoredTimer) bool { return !r.t.marked })
+	renewals = replace(marked, renewals, c.keyWithoutNumbers)
+	marked = slices.DeleteFunc(marked, func(r *restoredTimer) bool { return r.decoded })
+	renewals = replace(marked, renewals, c.keyOfType)
+
+	for _, n := range renewals {
+		n.t.resumeOrFire()
 	}
 }
 
-// replace pairs restored timers with renewals, and returns the renewals that are left.
-func (l likeness) replace(restored []*restoredTimer, renewals []renewal) []renewal {
-	candidates := map[timerKey][]*restoredTimer{}
-	for _, r := range restored {
-		if key := l.key(r.t, r.message); !r.replaced && (!l.stopped || r.t.isStopped()) {
-			candidates[key] = append(candidates[key], r)
-		}
+// The ranks order the restored timers that a new one could replace.
+const (
+	rankStopped   = iota // Started has stopped it
+	rankStarted          // the previous Started has set it
+	rankOther            // a handler has set it, or its origin is unknown
+	rankRepeating        // an unrelated handler's Every or Idle, which a single message cannot stand for
+)
+
+func (r *restoredTimer) rank() int {
+	switch {
+	case r.t.isStopped():
+		return rankStopped
+	case r.t.origin == actorpb.Timer_STARTED:
+		return rankStarted
+	case r.t.interval == 0 || r.t.marked || r.t.origin == actorpb.Timer_UNKNOWN:
+		return rankOther
 	}
-	return slices.DeleteFunc(renewals, func(n renewal) bool {
-		key := l.key(n.t, n.message)
-		list := candidates[key]
-		if len(list) == 0 || !l.content && !n.byType {
-			return false
-		}
-		old := list[0]
-		old.replaced, candidates[key] = true, list[1:]
-		if old.keepsDue && !old.t.isStopped() && (l.content || l.interval && n.t.interval > 0) {
-			n.t.advance(old.t.due)
-		}
-		old.t.yieldTo(n.t)
-		return true
-	})
+	return rankRepeating
 }
 
-// advance makes a running timer due earlier. Like a restored one, it then waits for ResumeTimers.
-func (t *timer) advance(due time.Time) {
+// replace pairs restored timers with the renewals whose messages have the same identity, first those with the same
+// timing. It returns the renewals that are left.
+func replace(restored []*restoredTimer, renewals []renewal, identity func(any, messageKey) messageKey) []renewal {
+	if len(restored) == 0 || len(renewals) == 0 {
+		return renewals
+	}
+	type key struct {
+		message messageKey
+		timing  timing
+	}
+	for _, byTiming := range [...]bool{true, false} {
+		keyOf := func(t *timer, msg any, message messageKey) key {
+			if byTiming {
+				return key{identity(msg, message), t.timing}
+			}
+			return key{message: identity(msg, message)}
+		}
+		candidates := map[key][]*restoredTimer{}
+		for _, r := range restored {
+			if !r.replaced {
+				k := keyOf(r.t, r.msg, r.message)
+				candidates[k] = append(candidates[k], r)
+			}
+		}
+		renewals = slices.DeleteFunc(renewals, func(n renewal) bool {
+			k := keyOf(n.t, n.msg, n.message)
+			list := candidates[k]
+			if len(list) == 0 || n.t.interval == 0 && list[0].rank() == rankRepeating {
+				return false
+			}
+			list[0].replaced, candidates[k] = true, list[1:]
+			if list[0].t.isStopped() || !n.inheritTime(list[0]) {
+				n.t.resumeOrFire()
+			}
+			list[0].t.yieldTo(n.t)
+			return true
+		})
+	}
+	return renewals
+}
+
+// inheritTime gives the new timer the due time of the one that it replaces, and reports whether the rules say so.
+func (n renewal) inheritTime(old *restoredTimer) bool {
+	t, due, now := n.t, old.t.due, time.Now()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if due.Before(t.due) && !t.queued && t.clock.Stop() {
-		t.due, t.clock = due, nil
+	isUnknown := old.t.origin == actorpb.Timer_UNKNOWN
+	sameTiming := t.timing == old.t.timing && (!isUnknown || t.interval > 0)
+	switch {
+	case t.stopped:
+		return false
+	case !due.After(now) && (old.decoded || old.t.marked): // without its message, only the mark says that it is the same
+		if old.decoded && old.message != n.message {
+			t.msg, t.laterMsg, t.marked = old.msg, t.msg, true
+		}
+		if t.repeats() && !sameTiming {
+			due = now // the new period applies from now
+		}
+	case sameTiming, isUnknown && old.message == n.message && due.Before(t.due):
+	default:
+		return false
 	}
+	t.due = due
+	return true
 }
 
 // yieldTo stops the timer, and makes its handles stop the successor, unless they have been used already.
@@ -116,9 +193,4 @@ func (t *timer) yieldTo(successor *timer) {
 	}
 	t.mu.Unlock()
 	t.stop()
-}
-
-// isBasic reports whether t is a predeclared type or []byte, whose name says nothing about a message's meaning.
-func isBasic(t reflect.Type) bool {
-	return t == nil || t.PkgPath() == "" && t.Name() != "" || t == reflect.TypeFor[[]byte]()
 }

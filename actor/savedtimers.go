@@ -19,8 +19,8 @@ import (
 // assertion, and calls them on the actor's goroutine.
 var _ interface {
 	HasTimers() bool
-	SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool)
-	RestoreTimers(data []byte, handles []Timer, stored bool) (afterStarted func() (lost, unknown []error))
+	SaveTimers(now time.Time) (data []byte, next time.Time, complete bool)
+	RestoreTimers(data []byte, stored bool) (afterStarted func() (lost, unknown []error))
 	ResumeTimers()
 } = (*core)(nil)
 
@@ -63,14 +63,26 @@ func (c *core) pendingTimers() (list []pendingTimer) {
 func (c *core) HasTimers() bool { return len(c.pendingTimers()) > 0 }
 
 // SaveTimers encodes the pending timers relative to now, or returns nil if there are none. Encode the state first,
-// which gives ids to the timers that it refers to. If obstacle is set, it says why none of them can continue.
+// which gives ids to the timers that it refers to.
 //
 // next is when the first of them needs an instance, and complete reports whether all can continue in one.
-func (c *core) SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool) {
+func (c *core) SaveTimers(now time.Time) (data []byte, next time.Time, complete bool) {
+	// If Started saves, the timers that it has set would be stored twice. The next Started sets them again.
+	pending := slices.DeleteFunc(c.pendingTimers(), func(p pendingTimer) bool { return p.t.renewing })
+	if len(pending) == 0 {
+		return nil, next, true
+	}
+	stray, _ := strayTimers(c.timerMover())
 	var list []*actorpb.Timer
 	complete = true
-	for _, p := range c.pendingTimers() {
-		r := &actorpb.Timer{Id: p.id, Remaining: int64(p.due.Sub(now)), Interval: int64(p.t.interval), Idle: p.t.idle, Obstacle: obstacle}
+	for _, p := range pending {
+		r := &actorpb.Timer{
+			Id: p.id, Remaining: int64(p.due.Sub(now)), Delay: int64(p.t.delay), Interval: int64(p.t.interval), Idle: p.t.idle,
+			Origin: p.t.origin, Marked: p.t.marked,
+		}
+		if in, ok := stray[p.t]; ok {
+			r.Obstacle = in.obstacle()
+		}
 		var err error
 		if m, unknown := p.msg.(unknownMessage); unknown {
 			r.Type, r.Message = m.typ, m.data
@@ -82,7 +94,7 @@ func (c *core) SaveTimers(obstacle string, now time.Time) (data []byte, next tim
 				complete = false
 				continue
 			}
-			r.Obstacle = cmp.Or(obstacle, strings.ToValidUTF8(err.Error(), "?"))
+			r.Obstacle = cmp.Or(r.Obstacle, strings.ToValidUTF8(err.Error(), "?"))
 		}
 		if list == nil || p.due.Before(next) {
 			next = p.due
@@ -94,6 +106,9 @@ func (c *core) SaveTimers(obstacle string, now time.Time) (data []byte, next tim
 	}
 	return data, next, complete
 }
+
+// timerMover returns the behavior of an entity that has one.
+func (c *core) timerMover() timerMover { return c.h.(typedHandler).currentBehavior().(timerMover) }
 
 // unknownMessage is the message of a stored timer that this program cannot decode. The timer does not fire, but is
 // saved again for a program that can.
@@ -108,10 +123,11 @@ const unknownRetry = 10 * time.Minute
 // restoredTimer is a timer between RestoreTimers and the end of Started.
 type restoredTimer struct {
 	t        *timer
+	msg      any // nil unless decoded
 	message  messageKey
+	decoded  bool
 	obstacle string
 	unknown  bool // it has an unknownMessage, and obstacle says why
-	keepsDue bool // renewing it does not postpone it
 	replaced bool
 }
 
@@ -121,9 +137,8 @@ type restoredTimer struct {
 //
 // The time since the save counts, but a clock that is behind that of the other node delays no timer.
 //
-// stored is set for an entity that stores its timers. It keeps those with an unknown message. It may be started
-// only because a timer is due, so one that Started sets again keeps its due time, or it would never fire.
-func (c *core) RestoreTimers(data []byte, handles []Timer, stored bool) (afterStarted func() (lost, unknown []error)) {
+// stored is set for an entity that stores its timers. It keeps those with an unknown message.
+func (c *core) RestoreTimers(data []byte, stored bool) (afterStarted func() (lost, unknown []error)) {
 	var saved actorpb.Timers
 	if err := proto.Unmarshal(data, &saved); err != nil {
 		return func() (lost, unknown []error) { return []error{err}, nil }
@@ -137,11 +152,16 @@ func (c *core) RestoreTimers(data []byte, handles []Timer, stored bool) (afterSt
 		restored.t.id, restored.t.due = r.GetId(), savedAt.Add(time.Duration(r.GetRemaining()))
 		list, byID[r.GetId()] = append(list, restored), restored.t
 	}
-	for _, h := range handles {
-		if h.t != nil && h.t.owner == nil {
-			h.t.successor = byID[h.t.id]
-		}
+	if list == nil {
+		return func() (lost, unknown []error) { return nil, nil }
 	}
+	owner, _ := c.timerMover().Behaviors()
+	findTimers(owner, inState, func(handle *timer, _ fieldName) {
+		if handle.owner == nil {
+			handle.successor = byID[handle.id]
+		}
+	})
+	c.timers().restoring = true
 	return func() (lost, unknown []error) {
 		c.replaceRenewed(list)
 		return discardObstructed(list)
@@ -149,9 +169,10 @@ func (c *core) RestoreTimers(data []byte, handles []Timer, stored bool) (afterSt
 }
 
 func (c *core) restoreTimer(r *actorpb.Timer, stored bool) *restoredTimer {
-	restored := &restoredTimer{message: messageKey{r.GetType(), string(r.GetMessage())}, obstacle: r.GetObstacle(), keepsDue: stored}
+	restored := &restoredTimer{message: messageKey{r.GetType(), string(r.GetMessage())}, obstacle: r.GetObstacle()}
 	msg, err := c.decodeOwn(r.GetType(), r.GetMessage())
 	if err == nil {
+		restored.msg, restored.decoded = msg, true
 		restored.message = c.keyOf(msg) // as this version of the program encodes it
 	} else if restored.obstacle == "" {
 		restored.obstacle, restored.unknown = err.Error(), stored
@@ -164,6 +185,9 @@ func (c *core) restoreTimer(r *actorpb.Timer, stored bool) *restoredTimer {
 	} else {
 		restored.t = c.newTick(interval, msg)
 	}
+	t := restored.t
+	t.delay, t.origin = time.Duration(r.GetDelay()), r.GetOrigin()
+	t.marked = r.GetMarked() || t.origin == actorpb.Timer_UNKNOWN && (!restored.decoded || c.isMarkable(reflect.TypeOf(msg)))
 	return restored
 }
 
@@ -186,13 +210,20 @@ func discardObstructed(list []*restoredTimer) (lost, unknown []error) {
 // ResumeTimers starts the restored timers. An overdue one fires once, and keeps its phase if it repeats.
 func (c *core) ResumeTimers() {
 	for _, p := range c.pendingTimers() {
-		if _, unknown := p.msg.(unknownMessage); !unknown && !p.started && p.t.resume() {
-			p.t.fire() // on this goroutine, so that overdue timers keep their order
+		if _, unknown := p.msg.(unknownMessage); !unknown && !p.started {
+			p.t.resumeOrFire()
 		}
 	}
 }
 
-// resume starts the clock of a restored timer, and reports whether the caller must fire it.
+// resumeOrFire fires an overdue timer on this goroutine, so that several keep their order.
+func (t *timer) resumeOrFire() {
+	if t.resume() {
+		t.fire()
+	}
+}
+
+// resume starts the clock of a timer that has only its due time, and reports whether the caller must fire it.
 func (t *timer) resume() (overdue bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

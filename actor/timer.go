@@ -4,9 +4,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/pando-go/pando/actor/internal/actorpb"
 )
 
 // Timer is a scheduled message. The zero Timer does nothing.
@@ -29,7 +32,7 @@ func (t Timer) MarshalJSON() ([]byte, error) {
 	if t.t == nil {
 		return []byte("null"), nil
 	}
-	return strconv.AppendQuote(nil, strconv.FormatUint(t.t.identify(), 36)), nil
+	return strconv.AppendQuote(nil, strconv.FormatUint(t.t.current().identify(), 36)), nil
 }
 
 // UnmarshalJSON reverses MarshalJSON. The result stops a timer only if it is part of the state with which an
@@ -48,13 +51,26 @@ func (t *Timer) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
-type timer struct {
-	owner    *timers       // nil if it was decoded from a state, and only leads to its successor
+// timing is what a timer was set with.
+type timing struct {
+	delay    time.Duration // of After; 0 if it repeats
 	interval time.Duration // 0 = once
 	idle     bool          // see [Context.Idle]
+}
+
+type timer struct {
+	owner *timers // nil if it was decoded from a state, and only leads to its successor
+	timing
+
+	// These are set only in entities, and are owned by the actor.
+	origin   actorpb.Timer_Origin
+	marked   bool // see [marker]
+	mustMove bool // the next Started is not expected to set it again
+	renewing bool // it is in timers.renewals
 
 	mu        sync.Mutex
 	msg       any         // nil once stopped, so that a Timer does not keep the message
+	laterMsg  any         // if set, replaces msg after the next tick
 	post      func()      // queues the message; nil once stopped
 	clock     *time.Timer // nil until it is started
 	due       time.Time   // of the next tick
@@ -69,8 +85,14 @@ type timers struct {
 	mu   sync.Mutex
 	live map[*timer]struct{}
 
-	startedTypes typeSet // of the messages that an entity's Started has scheduled; owned by the actor
-	muted        bool    // see [core.skipsTicks]; owned by the actor
+	// These are owned by the actor. All but muted are for entities.
+	muted         bool                     // see [core.skipsTicks]
+	restoring     bool                     // Started is running, and there are restored timers
+	renewals      []renewal                // the timers that it has set meanwhile
+	started       map[reflect.Type]*marker // by the types of the messages that Started has scheduled
+	marker        *marker                  // of the running handler; may be nil
+	unchecked     timerMover               // the entity, if the running handler has set a timer that must move
+	skippedChecks int                      // see [stepsPerCheck]
 }
 
 func (s *timers) add(t *timer) {
@@ -110,7 +132,7 @@ func (c *core) timers() *timers {
 
 // newTimer makes a timer that ends with the behavior.
 func (c *core) newTimer(every time.Duration, msg any) *timer {
-	t := &timer{owner: c.timers(), interval: every, msg: msg}
+	t := &timer{owner: c.timers(), timing: timing{interval: every}, msg: msg}
 	t.owner.add(t)
 	return t
 }
@@ -119,12 +141,12 @@ func (c *core) newTimer(every time.Duration, msg any) *timer {
 func (c *core) newTick(every time.Duration, msg any) *timer {
 	t := c.newTimer(every, msg)
 	sig := &signal{gen: c.gen, carried: msg, run: func() {
-		deliver := t.dequeue()
+		msg, deliver := t.dequeue()
 		if every == 0 {
 			t.stop()
 		}
 		if deliver {
-			c.h.(typedHandler).handleAndReplay(msg)
+			c.h.(typedHandler).handleAndReplay(t, msg)
 		}
 	}}
 	t.post = func() { c.postUser(sig) }
@@ -172,39 +194,58 @@ func (t *timer) stop() (successor *timer) {
 func (t *timer) halt() (successor *timer) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.stopped, t.msg, t.post = true, nil, nil
+	t.stopped, t.msg, t.laterMsg, t.post = true, nil, nil, nil
 	if t.clock != nil {
 		t.clock.Stop()
 	}
 	return t.successor
 }
 
-// dequeue records that the tick has left the mailbox, and reports whether to deliver it.
-func (t *timer) dequeue() bool {
+// dequeue records that the tick has left the mailbox, and reports whether to deliver its message.
+func (t *timer) dequeue() (msg any, deliver bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.queued = false
-	return !t.stopped
+	t.queued, msg = false, t.msg
+	if t.laterMsg != nil {
+		t.msg, t.laterMsg = t.laterMsg, nil
+	}
+	return msg, !t.stopped
 }
 
-// identify returns the id of the timer or its successor. Ids are random, because a state may keep that of a timer
-// that ended in an earlier instance.
-func (t *timer) identify() uint64 {
+// current returns the timer, or the one that has taken its place.
+func (t *timer) current() *timer {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.successor != nil {
-		return t.successor.identify()
+		return t.successor.current()
 	}
+	return t
+}
+
+// identify returns the timer's id. Ids are random, because a state may keep that of a timer that ended in an earlier
+// instance.
+func (t *timer) identify() uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
 	for t.id == 0 {
 		t.id = rand.Uint64()
 	}
 	return t.id
 }
 
-func (c *cell[M]) schedule(d, every time.Duration, m M) Timer {
-	msg := any(m)
-	c.core.checkTimerMessage(c.behavior, msg)
-	t := c.core.newTick(every, msg)
-	t.start(d)
+// schedule makes a new timer of the behavior due after d.
+func (c *core) schedule(behavior any, t *timer, d time.Duration) Timer {
+	if t.interval == 0 {
+		t.delay = d
+	}
+	if entity, ok := behavior.(timerMover); ok {
+		c.admitTimer(entity, t)
+	}
+	if s := t.owner; s.restoring {
+		t.due, t.renewing = time.Now().Add(d), true
+		s.renewals = append(s.renewals, renewal{t: t, msg: t.msg})
+	} else {
+		t.start(d)
+	}
 	return Timer{t}
 }

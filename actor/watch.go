@@ -180,7 +180,7 @@ func goneReason(why pa.TerminatedReason) error {
 
 func (c *cell[M]) callTerminated(g Gone) {
 	if w, ok := c.behavior.(Watcher[M]); ok {
-		if err := safeCall(func() error { return w.Terminated(&c.ctx, g) }); err != nil {
+		if err := safeCall(func() error { return c.core.afterHandler(w.Terminated(&c.ctx, g)) }); err != nil {
 			c.core.fail(err, nil, g)
 		}
 	}

@@ -25,7 +25,7 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 	cell, ctx, gen := c.cell, c.Trace(), c.cell.core.gen
 	d := &cell.core.extra().pending
 	d.goroutines.Add(1)
-	w := cell.core.expectCallback()
+	w, marker := cell.core.expectCallback(), cell.core.currentMarker()
 	w.hold()
 	entity := cell.core.enclosingEntity()
 	if entity != nil {
@@ -40,7 +40,7 @@ func Go[T, M any](c *Context[M], work func(context.Context) (T, error), then fun
 		var v T
 		err := mailbox.ErrGoexit // unless work returns or panics
 		defer func() {
-			cell.core.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, func() M { return then(v, err) }) }})
+			cell.core.postUser(&signal{gen: gen, run: func() { cell.handleResult(w, marker, func() M { return then(v, err) }) }})
 		}()
 		err = safeCall(func() (err error) { v, err = work(ctx); return err })
 		if p, ok := err.(*panicError); ok { // the callback cannot see the stack, and may never run

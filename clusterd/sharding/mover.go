@@ -48,19 +48,21 @@ import (
 //
 // # Timers
 //
-// A timer keeps its due time and, if it repeats, its phase. One that was queued or came due during the move fires
-// once, behind the messages that have moved. If the new node's clock is ahead, timers fire that much earlier.
+// Timers keep their due time and phase. An overdue one fires once, behind the moved messages. Failed handlers are
+// not retried.
 //
-// A timer that Started sets replaces a moved timer with an equal message. Failing that, it replaces one whose message
-// has the same type, unless that is a basic type such as string, or the kind's own message type.
+// A timer that Started sets replaces a carried one with an equal message, or else a marked one whose message differs
+// only in numbers and times. A timer is marked if it is the only one of its type set by Started, or by a marked timer's
+// handler and callbacks. Basic types and the kind's message type are never marked. After never replaces a handler's
+// unmarked Every or Idle.
 //
-// An [actor.Timer] inside the State of a [Movable] still stops its timer, or the one that has replaced it. One in
-// another field could not, so if the behavior's type has such a field, none of its timers move.
+// A replaced timer that is due fires with its own message, instead of a new After, so check deadlines in the handler.
+// Otherwise an unchanged duration keeps the due time, and a changed one counts from now. Stopping the carried timer
+// first discards its time and message.
 //
-// A timer's message must be able to travel; see remote.RegisterType. Otherwise After, Every and Idle panic, on a
-// single node too, with an error that names the remedy. They accept such a message in Started, and later if it has
-// a type that Started has used. They also accept one that holds an actor.Replier, a function or a channel, and that
-// timer ends with the instance. For any other timer that neither moves nor is renewed, the new node logs a warning.
+// An [actor.Timer] in a [Movable]'s State still works. A timer ends with the instance if only other fields hold it, or
+// its message cannot travel (see remote.RegisterType). A handler that sets one panics, unless Started has used the
+// message's type, or the message holds a Replier, function or channel. Custom Movers may use any field.
 //
 // # Watches
 //

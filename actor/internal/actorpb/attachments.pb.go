@@ -21,6 +21,55 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type Timer_Origin int32
+
+const (
+	Timer_UNKNOWN Timer_Origin = 0 // the writer records no origin, delay or mark
+	Timer_STARTED Timer_Origin = 1
+	Timer_HANDLER Timer_Origin = 2
+)
+
+// Enum value maps for Timer_Origin.
+var (
+	Timer_Origin_name = map[int32]string{
+		0: "UNKNOWN",
+		1: "STARTED",
+		2: "HANDLER",
+	}
+	Timer_Origin_value = map[string]int32{
+		"UNKNOWN": 0,
+		"STARTED": 1,
+		"HANDLER": 2,
+	}
+)
+
+func (x Timer_Origin) Enum() *Timer_Origin {
+	p := new(Timer_Origin)
+	*p = x
+	return p
+}
+
+func (x Timer_Origin) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Timer_Origin) Descriptor() protoreflect.EnumDescriptor {
+	return file_pando_actor_attachments_proto_enumTypes[0].Descriptor()
+}
+
+func (Timer_Origin) Type() protoreflect.EnumType {
+	return &file_pando_actor_attachments_proto_enumTypes[0]
+}
+
+func (x Timer_Origin) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Timer_Origin.Descriptor instead.
+func (Timer_Origin) EnumDescriptor() ([]byte, []int) {
+	return file_pando_actor_attachments_proto_rawDescGZIP(), []int{1, 0}
+}
+
 // Timers are the pending timers of an entity, earliest first.
 type Timers struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -83,6 +132,9 @@ type Timer struct {
 	Type          string                 `protobuf:"bytes,5,opt,name=type,proto3" json:"type,omitempty"`            // of the message: its name on the wire, or else in Go
 	Message       []byte                 `protobuf:"bytes,6,opt,name=message,proto3" json:"message,omitempty"`
 	Obstacle      string                 `protobuf:"bytes,7,opt,name=obstacle,proto3" json:"obstacle,omitempty"` // if set, why the timer cannot continue
+	Origin        Timer_Origin           `protobuf:"varint,8,opt,name=origin,proto3,enum=pando.actor.v1.Timer_Origin" json:"origin,omitempty"`
+	Delay         int64                  `protobuf:"varint,9,opt,name=delay,proto3" json:"delay,omitempty"`    // nanoseconds that were passed to After; 0 if it repeats
+	Marked        bool                   `protobuf:"varint,10,opt,name=marked,proto3" json:"marked,omitempty"` // Started renews it even if the numbers and times in the message differ
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -164,6 +216,27 @@ func (x *Timer) GetObstacle() string {
 		return x.Obstacle
 	}
 	return ""
+}
+
+func (x *Timer) GetOrigin() Timer_Origin {
+	if x != nil {
+		return x.Origin
+	}
+	return Timer_UNKNOWN
+}
+
+func (x *Timer) GetDelay() int64 {
+	if x != nil {
+		return x.Delay
+	}
+	return 0
+}
+
+func (x *Timer) GetMarked() bool {
+	if x != nil {
+		return x.Marked
+	}
+	return false
 }
 
 // Watches are the watches of an entity.
@@ -278,7 +351,7 @@ const file_pando_actor_attachments_proto_rawDesc = "" +
 	"\x1dpando/actor/attachments.proto\x12\x0epando.actor.v1\"R\n" +
 	"\x06Timers\x12\x19\n" +
 	"\bsaved_at\x18\x01 \x01(\x03R\asavedAt\x12-\n" +
-	"\x06timers\x18\x02 \x03(\v2\x15.pando.actor.v1.TimerR\x06timers\"\xaf\x01\n" +
+	"\x06timers\x18\x02 \x03(\v2\x15.pando.actor.v1.TimerR\x06timers\"\xc4\x02\n" +
 	"\x05Timer\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1c\n" +
 	"\tremaining\x18\x02 \x01(\x03R\tremaining\x12\x1a\n" +
@@ -286,7 +359,15 @@ const file_pando_actor_attachments_proto_rawDesc = "" +
 	"\x04idle\x18\x04 \x01(\bR\x04idle\x12\x12\n" +
 	"\x04type\x18\x05 \x01(\tR\x04type\x12\x18\n" +
 	"\amessage\x18\x06 \x01(\fR\amessage\x12\x1a\n" +
-	"\bobstacle\x18\a \x01(\tR\bobstacle\":\n" +
+	"\bobstacle\x18\a \x01(\tR\bobstacle\x124\n" +
+	"\x06origin\x18\b \x01(\x0e2\x1c.pando.actor.v1.Timer.OriginR\x06origin\x12\x14\n" +
+	"\x05delay\x18\t \x01(\x03R\x05delay\x12\x16\n" +
+	"\x06marked\x18\n" +
+	" \x01(\bR\x06marked\"/\n" +
+	"\x06Origin\x12\v\n" +
+	"\aUNKNOWN\x10\x00\x12\v\n" +
+	"\aSTARTED\x10\x01\x12\v\n" +
+	"\aHANDLER\x10\x02\":\n" +
 	"\aWatches\x12/\n" +
 	"\awatches\x18\x01 \x03(\v2\x15.pando.actor.v1.WatchR\awatches\"E\n" +
 	"\x05Watch\x12\x14\n" +
@@ -306,21 +387,24 @@ func file_pando_actor_attachments_proto_rawDescGZIP() []byte {
 	return file_pando_actor_attachments_proto_rawDescData
 }
 
+var file_pando_actor_attachments_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_pando_actor_attachments_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_pando_actor_attachments_proto_goTypes = []any{
-	(*Timers)(nil),  // 0: pando.actor.v1.Timers
-	(*Timer)(nil),   // 1: pando.actor.v1.Timer
-	(*Watches)(nil), // 2: pando.actor.v1.Watches
-	(*Watch)(nil),   // 3: pando.actor.v1.Watch
+	(Timer_Origin)(0), // 0: pando.actor.v1.Timer.Origin
+	(*Timers)(nil),    // 1: pando.actor.v1.Timers
+	(*Timer)(nil),     // 2: pando.actor.v1.Timer
+	(*Watches)(nil),   // 3: pando.actor.v1.Watches
+	(*Watch)(nil),     // 4: pando.actor.v1.Watch
 }
 var file_pando_actor_attachments_proto_depIdxs = []int32{
-	1, // 0: pando.actor.v1.Timers.timers:type_name -> pando.actor.v1.Timer
-	3, // 1: pando.actor.v1.Watches.watches:type_name -> pando.actor.v1.Watch
-	2, // [2:2] is the sub-list for method output_type
-	2, // [2:2] is the sub-list for method input_type
-	2, // [2:2] is the sub-list for extension type_name
-	2, // [2:2] is the sub-list for extension extendee
-	0, // [0:2] is the sub-list for field type_name
+	2, // 0: pando.actor.v1.Timers.timers:type_name -> pando.actor.v1.Timer
+	0, // 1: pando.actor.v1.Timer.origin:type_name -> pando.actor.v1.Timer.Origin
+	4, // 2: pando.actor.v1.Watches.watches:type_name -> pando.actor.v1.Watch
+	3, // [3:3] is the sub-list for method output_type
+	3, // [3:3] is the sub-list for method input_type
+	3, // [3:3] is the sub-list for extension type_name
+	3, // [3:3] is the sub-list for extension extendee
+	0, // [0:3] is the sub-list for field type_name
 }
 
 func init() { file_pando_actor_attachments_proto_init() }
@@ -333,13 +417,14 @@ func file_pando_actor_attachments_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_pando_actor_attachments_proto_rawDesc), len(file_pando_actor_attachments_proto_rawDesc)),
-			NumEnums:      0,
+			NumEnums:      1,
 			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
 		GoTypes:           file_pando_actor_attachments_proto_goTypes,
 		DependencyIndexes: file_pando_actor_attachments_proto_depIdxs,
+		EnumInfos:         file_pando_actor_attachments_proto_enumTypes,
 		MessageInfos:      file_pando_actor_attachments_proto_msgTypes,
 	}.Build()
 	File_pando_actor_attachments_proto = out.File

@@ -39,9 +39,8 @@
 // a stop of its cluster, once a node can host it. An overdue timer fires once. A timer that fired after
 // the last save fires again. Any other entity starts at its next message, unless it is one of sharding.Always.
 //
-// If Started sets a restored timer again, with an equal message or the same type and period, the earlier due time
-// applies. A timer whose message the program cannot decode does not fire, but is logged and kept for a program
-// that can.
+// Started also runs when a timer starts the entity, so stopping that timer there cancels it. A timer whose message the
+// program cannot decode does not fire, but is logged and kept for a program that can.
 //
 // # Passivation and deletion
 //

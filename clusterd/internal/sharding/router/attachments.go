@@ -1,10 +1,8 @@
 package router
 
 import (
-	"reflect"
 	"time"
 
-	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd/internal/sharding/shardpb"
 	"github.com/pando-go/pando/clusterd/slots"
 )
@@ -16,22 +14,35 @@ import (
 // attachments is the part of [cell] for timers and watches.
 type attachments interface {
 	HasTimers() bool
-	SaveTimers(obstacle string, now time.Time) (data []byte, next time.Time, complete bool)
-	RestoreTimers(data []byte, handles []actor.Timer, stored bool) (afterStarted func() (lost, unknown []error))
+	SaveTimers(now time.Time) (data []byte, next time.Time, complete bool)
+	RestoreTimers(data []byte, stored bool) (afterStarted func() (lost, unknown []error))
 	ResumeTimers()
 	SaveWatches() []byte
 	RestoreWatches(data []byte) error
 	ResumeWatches()
 }
 
-// Package actor finds this method by type assertion.
-func _[M any]() { var _ interface{ MovesTimers() (bool, bool) } = (*behavior[M])(nil) }
+// Package actor finds these methods by type assertion.
+func _[M any]() {
+	var _ interface {
+		MovesTimers() (bool, bool)
+		Behaviors() (any, any)
+	} = (*behavior[M])(nil)
+}
 
 // MovesTimers reports whether a timer that is set now is to move with the entity, and whether Started is running.
 func (b *behavior[M]) MovesTimers() (moves, inStarted bool) {
 	e := b.entity
 	_, isMover := b.user.(mover)
-	return isMover && !e.stopping && !e.failed && timerObstacle(b.user) == "", !e.started
+	return isMover && !e.stopping && !e.failed, !e.started
+}
+
+// Behaviors returns the user's behavior that has the state, and the one from Become. Either may be nil.
+func (b *behavior[M]) Behaviors() (owner, installed any) {
+	if b.first == nil {
+		return b.owner, nil
+	}
+	return b.owner, b.user
 }
 
 // snapshot takes the state from m, with the entity's timers and watches. Without a state it returns nil.
@@ -42,7 +53,7 @@ func (b *behavior[M]) snapshot(m mover) (state *shardpb.Entity, err error) {
 		state, err = b.entity.snapshot(m)
 	}
 	if state != nil {
-		state.Timers, _, _ = b.entity.SaveTimers(timerObstacle(m, b.user), time.Now())
+		state.Timers, _, _ = b.entity.SaveTimers(time.Now())
 		state.Watches = b.entity.SaveWatches()
 	}
 	return state, err
@@ -50,7 +61,7 @@ func (b *behavior[M]) snapshot(m mover) (state *shardpb.Entity, err error) {
 
 // restoreAttachments gives the entity timers, and the watches of e.state, once the behavior has its state. It precedes
 // the user's Started. The caller calls the result if that succeeds. hasMailbox is false after a move.
-func (e *entity) restoreAttachments(behavior any, timers []byte, hasMailbox bool) (afterStarted func()) {
+func (e *entity) restoreAttachments(timers []byte, hasMailbox bool) (afterStarted func()) {
 	watches := e.state.GetWatches()
 	if len(timers)+len(watches) == 0 {
 		return nil
@@ -59,7 +70,7 @@ func (e *entity) restoreAttachments(behavior any, timers []byte, hasMailbox bool
 	if err := e.RestoreWatches(watches); err != nil {
 		e.tokens.log.Warn("entity watch discarded", "kind", q.slot.kind, "id", q.id, "error", err)
 	}
-	replaceRenewed := e.RestoreTimers(timers, timersIn(reflect.ValueOf(behavior)), q.saver != nil)
+	replaceRenewed := e.RestoreTimers(timers, q.saver != nil)
 	return func() {
 		lost, unknown := replaceRenewed()
 		if len(unknown) > 0 {

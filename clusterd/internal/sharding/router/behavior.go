@@ -118,7 +118,7 @@ func (b *behavior[M]) start(c *actor.Context[M], isRestart bool) error {
 		} else if err != nil {
 			return fmt.Errorf("sharding: restore: %w", err)
 		} else {
-			afterStarted = b.entity.restoreAttachments(b.user, b.entity.state.GetTimers(), isRestart)
+			afterStarted = b.entity.restoreAttachments(b.entity.state.GetTimers(), isRestart)
 		}
 	}
 	b.entity.resumeSubscriptions()

@@ -30,14 +30,13 @@ type saver struct {
 	rewake  bool // the time of the wake must be written, even if nothing has changed
 	ended   bool // the run is over
 
-	entity   *entity
-	kind     *kind
-	copy     Copy
-	ledger   ledger
-	state    any       // points to the state of the behavior; nil if none runs
-	obstacle string    // see [timerObstacle]
-	frozen   *encoded  // what the last behavior has left, until the next has started; may be nil
-	epoch    time.Time // timers are compared by their distance from it
+	entity *entity
+	kind   *kind
+	copy   Copy
+	ledger ledger
+	state  any       // points to the state of the behavior; nil if none runs
+	frozen *encoded  // what the last behavior has left, until the next has started; may be nil
+	epoch  time.Time // timers are compared by their distance from it
 
 	touchedAt time.Time
 	checkAt   time.Time
@@ -138,9 +137,9 @@ func (s *saver) current() *encoded {
 	}
 	c := new(encoded)
 	if c.Version, c.State, c.err = s.encode(s.state); c.err == nil { // first, because it gives ids to the timers
-		compared, _, _ := s.entity.SaveTimers(s.obstacle, s.epoch)
+		compared, _, _ := s.entity.SaveTimers(s.epoch)
 		if compared != nil {
-			c.Timers, c.due, _ = s.entity.SaveTimers(s.obstacle, time.Now())
+			c.Timers, c.due, _ = s.entity.SaveTimers(time.Now())
 		}
 		c.sums, c.err = sums{sumOf(c.State), sumOf(compared)}, s.copy.Fits(c.Content)
 	}
@@ -242,7 +241,7 @@ func (s *saver) holdsUpPassivation() bool {
 		return true
 	}
 	e := s.entity
-	timers, due, complete := e.SaveTimers(s.obstacle, s.epoch)
+	timers, due, complete := e.SaveTimers(s.epoch)
 	if timers != nil && time.Until(due) <= s.kind.Saving.Interval {
 		return true
 	}

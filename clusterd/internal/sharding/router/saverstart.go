@@ -34,8 +34,8 @@ func (s *saver) restore(ctx context.Context, behavior any, isRestart bool) (afte
 	if err != nil {
 		return nil, err
 	}
-	s.state, s.obstacle = state, timerObstacle(behavior)
-	afterStarted = s.entity.restoreAttachments(behavior, timers, isRestart || kept.GetType() == "")
+	s.state = state
+	afterStarted = s.entity.restoreAttachments(timers, isRestart || kept.GetType() == "")
 	if inCopy {
 		s.ledger.sums = s.current().sums
 	}

@@ -11,15 +11,20 @@ import (
 	"testing"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+	"google.golang.org/protobuf/types/known/wrapperspb"
+
 	"github.com/pando-go/pando/actor"
 	"github.com/pando-go/pando/clusterd"
 	"github.com/pando-go/pando/clusterd/clustertest"
+	"github.com/pando-go/pando/clusterd/internal/testsupport/longtest"
 	"github.com/pando-go/pando/clusterd/sharding"
 	"github.com/pando-go/pando/remote"
 )
 
 type (
 	alarm        struct{ N int }
+	named        struct{ Name string }
 	unregistered struct{ N int }
 	secretive    struct{ n int }
 	withChannel  struct{ Done chan int }
@@ -27,12 +32,12 @@ type (
 	withTimer    struct{ Timer actor.Timer }
 )
 
-var _ = remote.RegisterType[alarm]("movetest.Alarm")
+var _, _ = remote.RegisterType[alarm]("movetest.Alarm"), remote.RegisterType[named]("movetest.Named")
 
 // script is what a scripted entity does. It reports every message that has no step, and every Terminated.
 type script struct {
 	started func(*scripted, *actor.Context[any])
-	steps   map[string]func(*scripted, *actor.Context[any])
+	steps   map[string]func(*scripted, *actor.Context[any]) // the step "alarm" follows the report of each alarm
 }
 
 type steps = map[string]func(*scripted, *actor.Context[any])
@@ -64,6 +69,9 @@ func (b *scripted) Receive(c *actor.Context[any], m any) error {
 		return errors.New("failed on purpose")
 	} else {
 		b.stage.report(m)
+		if _, ok := m.(alarm); ok && b.steps["alarm"] != nil {
+			b.steps["alarm"](b, c)
+		}
 	}
 	return nil
 }
@@ -179,8 +187,32 @@ func TestTimersContinue(t *testing.T) {
 	keep := func(b *scripted, c *actor.Context[any]) { b.State.Timer = c.Every(6*second, alarm{1}) }
 	stop := func(b *scripted, _ *actor.Context[any]) { b.State.Timer.Stop() }
 	nothing := func(*scripted, *actor.Context[any]) {}
+	counted := func(d time.Duration) do {
+		return func(b *scripted, c *actor.Context[any]) { c.After(d, alarm{b.State.Starts}) }
+	}
+	atFirst := func(first, later do) do {
+		return func(b *scripted, c *actor.Context[any]) {
+			if afterEvent(later)(b, c); b.State.Starts == 1 {
+				first(b, c)
+			}
+		}
+	}
+	once := func(f do) do {
+		return func(b *scripted, c *actor.Context[any]) {
+			if !b.State.Open {
+				b.State.Open = true
+				f(b, c)
+			}
+		}
+	}
+	inCallback := func(f do) do {
+		return func(b *scripted, c *actor.Context[any]) {
+			actor.Go(c, func(context.Context) (any, error) { return nil, nil }, func(any, error) any { f(b, c); return c.None() })
+		}
+	}
 	for name, tt := range map[string]struct {
 		started, set, late do
+		alarm              do
 		want               string
 		discarded          int
 	}{
@@ -193,10 +225,25 @@ func TestTimersContinue(t *testing.T) {
 			_, _ = actor.Spawn(c, "", actor.Func(func(*actor.Context[int], int) error { return nil }))
 		})},
 
-		"renewed":               {started: every("tick"), set: nothing, want: "tick@8 tick@14"},
-		"renewed and set again": {started: every("tick"), set: after(5*second, "tick"), want: "tick@5 tick@8 tick@14"},
-		"renewed by type":       {set: after(10*second, alarm{1}), started: afterEvent(after(9*second, alarm{2})), want: "{2}@11"},
-		"equal before type": {set: both(after(10*second, alarm{1}), after(13*second, alarm{2})),
+		"renewed":               {started: every("tick"), set: nothing, want: "tick@6 tick@12 tick@18"},
+		"renewed and set again": {started: every("tick"), set: after(5*second, "tick"), want: "tick@5 tick@6 tick@12 tick@18"},
+		"another period": {started: atFirst(every("tick"), func(_ *scripted, c *actor.Context[any]) { c.Every(7*second, "tick") }),
+			set: nothing, want: "tick@9 tick@16"},
+		"Every becomes After":      {started: atFirst(every("tick"), after(second, "tick")), set: nothing, want: "tick@3"},
+		"After beside an Every":    {started: after(second, "tick"), set: every("tick"), want: "tick@1 tick@3 tick@6 tick@12 tick@18"},
+		"marked":                   {started: counted(9 * second), set: nothing, want: "{2}@9"},
+		"marked with another time": {started: atFirst(counted(5*second), counted(9*second)), set: nothing, want: "{2}@11"},
+		"marked with another text": {started: atFirst(after(5*second, named{"a"}), after(9*second, named{"b"})), set: nothing, want: "{a}@5 {b}@11"},
+		"marked after a Stop":      {started: atFirst(both(both(keep, stop), counted(9*second)), counted(9*second)), set: nothing, want: "{2}@9"},
+		"two are not marked": {started: atFirst(both(after(5*second, alarm{5}), after(6*second, alarm{6})), counted(9*second)),
+			set: nothing, want: "{5}@5 {6}@6 {2}@11"},
+		"re-armed": {started: counted(second), alarm: once(after(9*second, alarm{7})), set: nothing, want: "{1}@1 {2}@3"},
+		"re-armed in a callback": {started: counted(second), alarm: once(inCallback(after(9*second, alarm{7}))),
+			set: nothing, want: "{1}@1 {2}@3"},
+		"re-armed twice": {started: counted(second), alarm: once(both(after(9*second, alarm{7}), inCallback(after(10*second, alarm{8})))),
+			set: nothing, want: "{1}@1 {2}@3 {7}@10 {8}@11"},
+		"a handler's is not marked": {set: after(10*second, alarm{1}), started: afterEvent(after(9*second, alarm{2})), want: "{1}@10 {2}@11"},
+		"a handler's is equal": {set: both(after(10*second, alarm{1}), after(13*second, alarm{2})),
 			started: afterEvent(after(9*second, alarm{2})), want: "{1}@10 {2}@11"},
 		"basic type": {set: after(10*second, "a"), started: afterEvent(after(9*second, "b")), want: "a@10 b@11"},
 
@@ -204,14 +251,15 @@ func TestTimersContinue(t *testing.T) {
 		"stopped in Started": {set: keep, started: stop},
 		"stopped and set in Started": {set: both(keep, after(5*second, alarm{3})), want: "{3}@5 {2}@11",
 			started: afterEvent(both(stop, after(9*second, alarm{2}))), late: stop},
-		"stops its replacement": {set: keep, started: afterEvent(every(alarm{1})), late: stop},
+		"stopped and set equal": {started: both(stop, keep), set: nothing, want: "{1}@8 {1}@14"},
+		"stops its replacement": {set: keep, started: afterEvent(every(alarm{1})), late: stop, want: "{1}@6"},
 		"stopped through a map": {want: "{2}@10", set: func(b *scripted, c *actor.Context[any]) {
 			b.State.ByName = map[string]actor.Timer{"a": c.After(10*second, alarm{1}), "b": c.After(10*second, alarm{2})}
 		}, late: func(b *scripted, _ *actor.Context[any]) { b.State.ByName["a"].Stop() }},
 
-		"local type of Started": {started: after(9*second, secretive{1}), set: nothing, want: "{1}@11"},
+		"local type of Started": {started: after(9*second, secretive{1}), set: nothing, want: "{1}@9"},
 		"local type not renewed": {started: after(9*second, unregistered{1}), set: after(10*second, unregistered{2}),
-			want: "{1}@11", discarded: 1},
+			want: "{1}@9", discarded: 1},
 		"channel": {set: after(10*second, withChannel{})},
 		"replier": {set: after(10*second, withReplier{})},
 	} {
@@ -220,7 +268,7 @@ func TestTimersContinue(t *testing.T) {
 				tt.late = nothing
 			}
 			inMoveAndRestart(t, func(t *testing.T, event func(*stage)) {
-				runScript(t, script{tt.started, steps{"set": tt.set, "late": tt.late}}, func(s *stage) {
+				runScript(t, script{tt.started, steps{"set": tt.set, "late": tt.late, "alarm": tt.alarm}}, func(s *stage) {
 					s.tell("set")
 					time.AfterFunc(8*second, func() { s.tell("late") })
 					s.sleepUntil(2200 * time.Millisecond)
@@ -289,6 +337,90 @@ func TestQueuedTicksMoveBehindTheMailbox(t *testing.T) {
 	}
 }
 
+func TestRenewedIdleTimerKeepsItsTime(t *testing.T) {
+	runScript(t, script{started: func(_ *scripted, c *actor.Context[any]) { c.Idle(7*time.Second, "idle") }}, func(s *stage) {
+		s.tell("hello")
+		s.sleepUntil(2200 * time.Millisecond)
+		s.move()
+		s.want("hello idle@7 idle@14")
+	})
+}
+
+// The entity restarts twice while its timer is overdue.
+func TestDueTimerFiresWithItsOwnMessage(t *testing.T) {
+	for name, tt := range map[string]struct {
+		set  func(*actor.Context[any], time.Duration, any) actor.Timer
+		then string
+		want string
+	}{
+		"After":         {(*actor.Context[any]).After, "nothing", "{1}@7"},
+		"Every":         {(*actor.Context[any]).Every, "nothing", "{1}@7 {3}@12 {3}@18"},
+		"After stopped": {(*actor.Context[any]).After, "stop", ""},
+		"Every stopped": {(*actor.Context[any]).Every, "stop", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runScript(t, script{
+				started: func(b *scripted, c *actor.Context[any]) {
+					b.State.Timer = tt.set(c, 6*time.Second, alarm{b.State.Starts})
+				},
+				steps: steps{
+					"busy":    sleeping(2 * time.Second),
+					"nothing": sleeping(0),
+					"stop":    func(b *scripted, _ *actor.Context[any]) { b.State.Timer.Stop() },
+				},
+			}, func(s *stage) {
+				s.tell("nothing")
+				s.sleepUntil(5 * time.Second)
+				s.tell("busy", "fail", "fail", tt.then)
+				s.want(tt.want)
+			})
+		})
+	}
+}
+
+func TestManyTimersAreRenewed(t *testing.T) {
+	count, fired := longtest.Pick(2000, 50_000), 0
+	runStage(t, func(s *stage) actor.Behavior[any] { return &crowded{count: count, fired: &fired} }, func(s *stage) {
+		for i := range count {
+			s.tell(i)
+		}
+		s.sleepUntil(2 * time.Second)
+		s.restart()
+		s.want("")
+		if fired != 2*count {
+			s.T.Errorf("got %d ticks, want %d", fired, 2*count)
+		}
+		s.wantLogged("timers discarded", 0)
+	})
+}
+
+// crowded sets equal timers in Started, which it holds beside State, and one for each int, which it holds in State.
+type crowded struct {
+	sharding.Movable[[]actor.Timer]
+	timers []actor.Timer
+	count  int
+	fired  *int
+}
+
+func (b *crowded) Started(c *actor.Context[any]) error {
+	for range b.count {
+		b.timers = append(b.timers, c.After(15*time.Second, named{}))
+	}
+	return nil
+}
+
+func (b *crowded) Receive(c *actor.Context[any], m any) error {
+	switch m := m.(type) {
+	case int:
+		b.State = append(b.State, c.After(15*time.Second, alarm{m}))
+	case string:
+		return errors.New("failed on purpose")
+	default:
+		*b.fired++
+	}
+	return nil
+}
+
 func TestTimerContinuesThroughSeveralEvents(t *testing.T) {
 	runScript(t, script{steps: steps{
 		"set":  func(b *scripted, c *actor.Context[any]) { b.State.Timer = c.Every(4*time.Second, "tick") },
@@ -341,48 +473,138 @@ func (b *renewing) Receive(c *actor.Context[note], m note) error {
 	return nil
 }
 
-// beside could not stop a timer that has moved.
+// beside has a Timer in each kind of place that does not move.
 type beside struct {
-	scripted
-	helper struct{ timers map[string]*actor.Timer }
-}
-
-type skipped struct {
 	sharding.Movable[struct {
-		Timer actor.Timer `json:"-"`
+		Timer   actor.Timer
+		Skipped actor.Timer `json:"-"`
 	}]
-	inner scripted
+	timer  actor.Timer
+	helper struct{ timers map[string]*actor.Timer }
+	*shared
+
+	started, set func(*beside, *actor.Context[any])
+	stage        *stage
 }
 
-func (b *skipped) Started(c *actor.Context[any]) error        { return b.inner.Started(c) }
-func (b *skipped) Receive(c *actor.Context[any], m any) error { return b.inner.Receive(c, m) }
+type shared struct{ timer actor.Timer }
 
-func TestTimerOutsideTheStateKeepsAllFromMoving(t *testing.T) {
-	sc := script{
-		started: func(_ *scripted, c *actor.Context[any]) { c.After(9*time.Second, "renewed") },
-		steps:   steps{"set": func(_ *scripted, c *actor.Context[any]) { c.After(10*time.Second, alarm{1}) }},
+func (b *beside) Started(c *actor.Context[any]) error {
+	if b.started != nil {
+		b.started(b, c)
 	}
-	for field, newBehavior := range map[string]func(*stage) actor.Behavior[any]{
-		"beside.helper.timers": func(s *stage) actor.Behavior[any] {
-			b := &beside{script: sc, stage: s}
-			b.helper.timers = map[string]*actor.Timer{}
-			return b
-		},
-		"skipped.Movable.State.Timer": func(s *stage) actor.Behavior[any] { return &skipped{inner: scripted{script: sc, stage: s}} },
+	return nil
+}
+
+func (b *beside) Receive(c *actor.Context[any], m any) error {
+	switch m {
+	case "fail":
+		return errors.New("failed on purpose")
+	case "set":
+		c.After(12*time.Second, "other")
+		b.set(b, c)
+		c.Reply(true)
+	default:
+		b.stage.report(m)
+	}
+	return nil
+}
+
+func TestTimerBesideStateAffectsOnlyItself(t *testing.T) {
+	type do = func(*beside, *actor.Context[any])
+	ring := func(c *actor.Context[any]) actor.Timer { return c.After(10*time.Second, alarm{1}) }
+	inField := func(b *beside, c *actor.Context[any]) { b.timer = ring(c) }
+	nothing := func(*beside, *actor.Context[any]) {}
+	for name, tt := range map[string]struct {
+		started, set       do
+		refused, discarded string // the field that is named
+		want               string
+	}{
+		"field": {set: inField, refused: "movetest.beside.timer"},
+		"map": {refused: "movetest.beside.helper", set: func(b *beside, c *actor.Context[any]) {
+			b.helper.timers = map[string]*actor.Timer{"a": new(ring(c))}
+		}},
+		"not encoded":      {set: func(b *beside, c *actor.Context[any]) { b.State.Skipped = ring(c) }, refused: ".Skipped"},
+		"stopped":          {set: func(b *beside, c *actor.Context[any]) { inField(b, c); b.timer.Stop() }},
+		"in State too":     {set: func(b *beside, c *actor.Context[any]) { inField(b, c); b.State.Timer = b.timer }, want: "{1}@10"},
+		"behind a pointer": {set: func(b *beside, c *actor.Context[any]) { b.shared = &shared{ring(c)} }, want: "{1}@10"},
+		"renewed":          {started: inField, set: nothing, want: "{1}@10"},
+		"type of Started": {started: func(_ *beside, c *actor.Context[any]) { c.After(time.Hour, alarm{2}) }, set: inField,
+			discarded: "movetest.beside.timer"},
 	} {
-		t.Run(field, func(t *testing.T) {
+		t.Run(name, func(t *testing.T) {
 			inMoveAndRestart(t, func(t *testing.T, event func(*stage)) {
-				runStage(t, newBehavior, func(s *stage) {
-					s.tell("set")
+				runStage(t, func(s *stage) actor.Behavior[any] { return &beside{started: tt.started, set: tt.set, stage: s} }, func(s *stage) {
+					_, err := actor.Ask[bool](context.Background(), s.entity.With("set"))
+					if errors.As(err, new(*actor.Failure)) != (tt.refused != "") {
+						s.T.Errorf("got the error %v, want a refusal of the field %q", err, tt.refused)
+					}
 					s.sleepUntil(2200 * time.Millisecond)
 					event(s)
-					s.want("renewed@11")
-					s.wantLogged("count=1", 1)
-					s.wantLogged(field, 1)
+					s.want(tt.want + " other@12")
+					if field := tt.refused + tt.discarded; field != "" {
+						s.wantLogged(field+" does not move", 1)
+					} else {
+						s.wantLogged("does not move", 0)
+					}
 				})
 			})
 		})
 	}
+}
+
+// lateBeside stores a Timer beside State after its reply, or in a callback.
+type lateBeside struct {
+	sharding.Movable[int]
+	timer actor.Timer
+}
+
+func (b *lateBeside) Receive(c *actor.Context[any], m any) error {
+	if m == "callback" {
+		actor.Go(c, func(context.Context) (any, error) { return nil, nil },
+			func(any, error) any { b.timer = c.After(time.Hour, "tick"); return c.None() })
+	} else {
+		b.timer = c.After(time.Hour, "tick")
+	}
+	return nil
+}
+
+func TestTimerBesideStateFailsATellAndACallback(t *testing.T) {
+	for _, m := range []string{"tell", "callback"} {
+		runStage(t, func(*stage) actor.Behavior[any] { return new(lateBeside) }, func(s *stage) {
+			s.tell(m)
+			s.want("")
+			s.wantLogged("could not move with the entity: the actor.Timer in movetest.lateBeside.timer", 1)
+		})
+	}
+}
+
+// ownMover has no State that could hold a Timer.
+type ownMover struct {
+	timer actor.Timer
+	stage *stage
+}
+
+func (*ownMover) Snapshot() (proto.Message, error) { return wrapperspb.Bool(true), nil }
+func (*ownMover) Restore(proto.Message) error      { return nil }
+
+func (b *ownMover) Receive(c *actor.Context[any], m any) error {
+	if b.stage.report(m); m == "set" {
+		b.timer = c.After(10*time.Second, "held")
+		c.After(10*time.Second, "other")
+	}
+	return nil
+}
+
+func TestCustomMoverLosesOnlyTheTimerInItsField(t *testing.T) {
+	runStage(t, func(s *stage) actor.Behavior[any] { return &ownMover{stage: s} }, func(s *stage) {
+		s.tell("set")
+		s.sleepUntil(2 * time.Second)
+		s.move()
+		s.want("set@0 other@10")
+		s.wantLogged("could not move", 0)
+		s.wantLogged("ownMover.timer does not move", 1)
+	})
 }
 
 func TestTimerThatCannotTravelFailsItsHandler(t *testing.T) {
