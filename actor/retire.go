@@ -13,8 +13,11 @@ const minRouteeLife = 100 * time.Millisecond
 
 // retirement is what the successive behaviors of a routee share.
 type retirement struct {
+	spawnedAt  time.Time
 	used       atomic.Bool // the router has given the behavior a message
+	everWorked bool        // owned by the routee
 	earlyStops int         // behaviors in a row that have retired without work; owned by the routee
+	stashed    int         // the messages in the stash at the last retirement; owned by the routee
 }
 
 // markUsed is called by the router. r is nil in a group.
@@ -35,21 +38,23 @@ func (c *core) ownStop(stop any) any {
 	return stop
 }
 
-// retire replaces the behavior at once, or with backoff if its predecessor has not worked either.
+// retire replaces the behavior at once, or with backoff if its predecessor has not worked either. A routee that does
+// not get to its mailbox stops instead, so that its callers do not wait for it.
 func (c *core) retire() {
-	if c.phase != running || c.isDraining() { // the routee itself is stopping, or restarts anyway
-		c.stopRequested = false
-		if c.phase == running {
-			c.beginStop(c.failed)
-		}
+	if c.stopRequested = false; c.phase != running { // it stops or restarts anyway
 		return
 	}
 	if c.sup == nil {
 		c.sup = &supervision{}
 	}
-	r, ran := c.config.retirement, c.sup.reset()
+	r := c.config.retirement
+	ran := min(c.sup.reset(), time.Since(r.spawnedAt)) // the first start is not recorded
 	hadWork := c.queue().UserMessageCount() > 0 || r.used.Swap(false) || ran >= minRouteeLife
-	if r.earlyStops++; hadWork && !c.justRestarted {
+	if r.everWorked = r.everWorked || hadWork; !r.everWorked || r.isStuck(c) || c.isDraining() {
+		c.beginStop(c.failed)
+		return
+	}
+	if r.earlyStops++; hadWork {
 		r.earlyStops = 0
 	}
 	var delay time.Duration
@@ -57,13 +62,13 @@ func (c *core) retire() {
 		delay = Backoff{}.delay(r.earlyStops - 1)
 	}
 	c.extra() // a failed actor has one
-	c.stopRequested, c.failed = false, true
+	r.stashed, c.failed = c.stash.len(), true
 	c.postSystem(suspendMessage)
-	if c.justRestarted && c.stopIsDue(c.discardStale()) { // it may never reach its mailbox
-		c.postSystem(stopMessage)
-	}
 	c.sup.scheduleRestart(delay, func() { c.postSystem(restartMessage) })
 }
+
+// isStuck reports whether the behavior has finished no message, either from the mailbox or from the stash.
+func (r *retirement) isStuck(c *core) bool { return c.justRestarted && c.stash.len() >= r.stashed }
 
 // reset forgets the actor's failures, and returns for how long it has run.
 func (v *supervision) reset() time.Duration {

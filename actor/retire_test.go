@@ -66,14 +66,54 @@ func TestRouteeThatStopsWithoutWorkIsReplacedWithBackoff(t *testing.T) {
 	})
 }
 
-func TestStopOfAPoolWhoseRouteesStopInStarted(t *testing.T) {
+// failingStart is a behavior whose Started returns an error.
+type failingStart struct{ hooks }
+
+func (failingStart) Started(intContext) error { return errBoom }
+
+func TestPoolWhoseRouteesCannotWorkKeepsNoCallerWaiting(t *testing.T) {
+	for name, b := range map[string]actor.Behavior[int]{
+		"Started fails":         failingStart{},
+		"Started stops":         hooks{started: intContext.Stop},
+		"the handler postpones": hooks{receive: func(c intContext, _ int) { _ = c.Stash(); c.Stop() }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			actortest.Run(t, func(k *actortest.Kit) {
+				pool, _ := actor.Pool(k.System(), "", 2, func() actor.Behavior[int] { return b }, actor.RoundRobin,
+					actor.WithSupervisor(actor.Backoff{Limit: 2, Within: time.Minute}))
+				k.Advance(time.Second)
+				began := time.Now()
+				_, err := actor.Ask[int](context.Background(), pool.With(0).Within(time.Minute))
+				pool.Tell(0)
+				_ = actor.Stop(soon(k), pool) // it may report the tell
+				if err == nil || time.Since(began) > 5*time.Second {
+					k.Errorf("got %v, and the ask and the stop took %v; want an error within 5 s", err, time.Since(began))
+				}
+			})
+		})
+	}
+}
+
+func TestRouteeThatStopsAfterEachStashedMessageHandlesThemAll(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
-		pool, _ := actor.Pool(k.System(), "", 2, hooks{started: intContext.Stop}.new, actor.RoundRobin)
-		pool.Tell(0)
-		wantErr(k, actor.Stop(soon(k), pool), context.DeadlineExceeded)
-		k.Advance(time.Minute)
-		if _, err := actor.Routees(soon(k), pool); err == nil {
-			k.Error("the pool still runs")
+		const open = -1
+		var isOpen atomic.Bool
+		var handled atomic.Int64
+		pool, _ := actor.Pool(k.System(), "", 1, hooks{receive: func(c intContext, n int) {
+			if n == open {
+				isOpen.Store(true)
+			} else if !isOpen.Load() {
+				_ = c.Stash()
+				return
+			}
+			handled.Add(1)
+			c.Stop()
+		}}.new, actor.RoundRobin)
+		for _, n := range []int{1, 2, 3, open, 4} {
+			pool.Tell(n)
+		}
+		if k.Advance(time.Minute); handled.Load() != 5 {
+			k.Errorf("%d messages were handled, want 5", handled.Load())
 		}
 	})
 }

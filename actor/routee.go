@@ -82,7 +82,7 @@ func (s *slot) nextName(i int) string {
 
 // spawnRoutee starts the routee of an empty slot.
 func (p *pool[M]) spawnRoutee(c *Context[any], r *router[M], i int) {
-	shared := new(retirement)
+	shared := &retirement{spawnedAt: time.Now()}
 	retires := optionFunc(func(o *spawnConfig) { o.retirement = shared })
 	ref, err := Spawn(c, p.slots[i].nextName(i), p.new, append(slices.Clip(p.opts), retires)...)
 	if err != nil {

@@ -17,7 +17,8 @@ const maxPool = 1 << 24
 // Pool starts a router with size routees as its children. opts apply to the routees. A routee that
 // stops is replaced immediately, or with backoff if routees keep stopping before their first
 // message. If it has called [Context.Stop], or its supervisor has stopped it, the replacement takes over its
-// ref, mailbox and stash as in a restart, so its watchers are not notified. A routee that fails is left to its
+// ref, mailbox and stash as in a restart, so its watchers are not notified. If that replacement stops before
+// it has handled a message, the queued ones become dead letters. A routee that fails is left to its
 // supervisor; if that escalates, the whole pool restarts.
 //
 // Use the returned ref as you would a routee's: asks are forwarded, and the routee replies to the
@@ -26,7 +27,8 @@ const maxPool = 1 << 24
 //
 // As with any children, [Stop] lets the routees handle their queued messages first. A stopping pool refuses asks.
 //
-// Pool returns Spawn's errors, or an error for an invalid size or r.
+// Pool returns Spawn's errors for the router, or an error for an invalid size or r. A routee that cannot be
+// spawned is logged, and retried with backoff.
 func Pool[M any](in Spawner, name string, size int, new func() Behavior[M], r Routing[M], opts ...SpawnOption) (Ref[M], error) {
 	var faults []error
 	if size < 1 || size > maxPool {
