@@ -33,6 +33,7 @@ type treeStop struct {
 	waiters sync.Map      // *stopWaiter by the *core of each descendant that was checked
 	open    atomic.Int32  // the checks of this pass that have not ended
 	workers atomic.Uint64 // identifies the set of actors that have work in this pass: the sum of their hashes
+	backlog atomic.Bool   // one of them has had more messages than a steady load explains
 	stalled atomic.Bool   // callbacks have made no progress for drainTimeout
 
 	// Owned by the root.
@@ -133,7 +134,12 @@ func (t *treeStop) scan(c *core) (load treeLoad, isAtRest bool) {
 
 var workerSeed = maphash.MakeSeed()
 
-func (t *treeStop) noteWork(c *core) { t.workers.Add(maphash.Comparable(workerSeed, c)) }
+func (t *treeStop) noteWork(c *core) {
+	t.workers.Add(maphash.Comparable(workerSeed, c))
+	if c.queue().UserMessageCount() > steadyQueue {
+		t.backlog.Store(true)
+	}
+}
 
 func (t *treeStop) check(c *core) {
 	t.open.Add(1)
@@ -174,13 +180,14 @@ func (t *treeStop) end() { t.ended, t.root.x.drain.admits = true, noMessages }
 // may be nil.
 func (t *treeStop) hasTraffic() bool { return t != nil && (t.handled > 0 || t.flooded) }
 
-// needsPass evaluates a pass. Work advances unless the same actors have had work in an earlier one.
+// needsPass evaluates a pass. Work advances unless the same actors have had work in an earlier one, and none has a
+// backlog.
 func (t *treeStop) needsPass() bool {
 	workers := t.workers.Swap(0)
 	if t.idle++; workers != 0 {
 		t.idle = 0
 	}
-	if t.steady++; !slices.Contains(t.earlier, workers) {
+	if t.steady++; t.backlog.Swap(false) || !slices.Contains(t.earlier, workers) {
 		t.steady, t.steadySince = 0, time.Now()
 	}
 	t.earlier = append(t.earlier, workers)

@@ -177,6 +177,34 @@ func TestStopFinishesWorkWithinATree(t *testing.T) {
 	}
 }
 
+func TestStopFinishesJobsThatVisitAPoolSeveralTimes(t *testing.T) {
+	const rounds = 4 // thirteen hops
+	for jobs := int64(1); jobs <= 100; jobs += 3 {
+		actortest.Run(t, func(k *actortest.Kit) {
+			var done atomic.Int64
+			var pool actor.Ref[int]
+			parent := actortest.Spawn(k, hooks{
+				started: func(c intContext) {
+					pool, _ = actor.Pool(c, "", 3, passingTo(10*time.Millisecond, c.Self()), actor.RoundRobin)
+				},
+				receive: func(_ intContext, left int) {
+					if left == 0 {
+						done.Add(1)
+					} else {
+						pool.Tell(left - 1)
+					}
+				},
+			}.new)
+			for range jobs {
+				parent.Tell(rounds)
+			}
+			if err := actor.Stop(context.Background(), parent); err != nil || done.Load() != jobs {
+				k.Errorf("Stop returned %v after %d jobs, want nil after %d", err, done.Load(), jobs)
+			}
+		})
+	}
+}
+
 func TestStopReportsWorkThatASiblingDrops(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		parent := actortest.Spawn(k, parentOf(nil, func(c intContext) actor.Ref[int] {
