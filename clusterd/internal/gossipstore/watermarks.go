@@ -76,6 +76,11 @@ func (m *Machine) raiseWatermark() {
 // earlier view counts for [Most].
 func (m *Machine) Settled() bool { return len(m.voters) == 0 }
 
+// IsEstablished reports whether a member was in every view that counts for [Most]. It has then finished copying.
+func (m *Machine) IsEstablished(uid uint64) bool {
+	return m.Settled() || slices.Contains(m.voters[0].Uids, uid)
+}
+
 // IsStable reports whether all members have an entry, or a newer one, and have had it
 // for as long as tombstones stay.
 func (m *Machine) IsStable(e *Entry) bool { return e.changedAt() <= m.purgedUpTo }

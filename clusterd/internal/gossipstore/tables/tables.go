@@ -408,8 +408,27 @@ func (t *Tables) maybeFinishLeave() {
 	expired := func(limit time.Duration) bool {
 		return waited >= leavetime.Of(t.Node.System()).Allow(t.leavingSince, limit, leavetime.Rest)
 	}
-	if (idle || expired(drainTimeout)) && (!t.Now().Before(t.stayUntil) || expired(t.Node.Timing().Leave/3)) {
+	limit, isLast := t.Node.Timing().Leave/3, !settled && t.hasOnlyNewSuccessors()
+	if isLast {
+		limit = leavetime.Of(t.Node.System()).Timeout()
+	}
+	if (idle || expired(drainTimeout)) && (!t.Now().Before(t.stayUntil) || expired(limit)) {
+		if isLast {
+			leavetime.Of(t.Node.System()).ReportLoss(errNotCopied)
+		}
 		t.leavingSince = time.Time{}
 		t.Node.ServiceHandle().Drained(serviceName)
 	}
+}
+
+var errNotCopied = errors.New("replicated: data may be lost, because no remaining member has finished copying it; wait until a new node is ready, or raise LeaveTimeout")
+
+// hasOnlyNewSuccessors reports whether this node has replicated data, and all members that stay may still be copying it.
+func (t *Tables) hasOnlyNewSuccessors() (only bool) {
+	staying := slices.DeleteFunc(slices.Clone(t.Node.View().Members), func(m clusterd.Member) bool { return m.Status != member.Up })
+	t.Read(func(m *gossipstore.Machine) {
+		isEstablished := func(o clusterd.Member) bool { return m.IsEstablished(o.UID) }
+		only = len(staying) > 0 && !slices.ContainsFunc(staying, isEstablished) && m.HasTables()
+	})
+	return only && len(t.Stats()) > 0
 }

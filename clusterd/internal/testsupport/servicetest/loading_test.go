@@ -165,7 +165,7 @@ func TestLoadingNodeDelaysNoAsk(t *testing.T) {
 
 func TestLastHostHandsOffToLoadingNode(t *testing.T) {
 	clustertest.Run(t, 1, func(int) clusterd.Config {
-		return clusterd.Config{Services: []clusterd.Service{sharding.Host(tallies(0, 0)), replicated.Host()}}
+		return clusterd.Config{LeaveTimeout: time.Minute, Services: []clusterd.Service{sharding.Host(tallies(0, 0)), replicated.Host()}}
 	}, func(k *clustertest.Kit) {
 		fillSettings(k)
 		for id := range 40 {
@@ -188,4 +188,31 @@ func TestLastHostHandsOffToLoadingNode(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestLeaveOfTheLastNodeWithReplicatedData(t *testing.T) {
+	for timeout, isCopied := range map[time.Duration]bool{time.Minute: true, 5 * time.Second: false} {
+		t.Run(timeout.String(), func(t *testing.T) {
+			clustertest.Run(t, 2, func(int) clusterd.Config {
+				return clusterd.Config{Logger: quiet, LeaveTimeout: timeout, Services: []clusterd.Service{replicated.Host()}}
+			}, func(k *clustertest.Kit) {
+				fillSettings(k)
+				joiner := k.Begin()
+				k.Slow(1, joiner, 50*time.Millisecond)
+				k.Slow(2, joiner, 50*time.Millisecond)
+				k.Eventually("the join", func() bool { return len(k.Up(1)) == 3 })
+				if err := k.Node(1).Close(); err != nil {
+					k.T.Errorf("the first leave returned %v, although another node has the data", err)
+				}
+				if err := k.Node(2).Close(); (err == nil) != isCopied || err != nil && !strings.Contains(err.Error(), "finished copying") {
+					k.T.Errorf("the second leave returned %v; want nil: %t", err, isCopied)
+				}
+				for i := range settingKeys {
+					if _, ok := replicated.NewMap[string]("settings").At(k.Node(joiner)).Get(fmt.Sprint(i)); isCopied && !ok {
+						k.T.Fatalf("key %d is lost", i)
+					}
+				}
+			})
+		})
+	}
 }
