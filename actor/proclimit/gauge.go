@@ -18,6 +18,7 @@ const (
 // Gauge compares a live heap with its limit. The zero Gauge has no limit. It is safe for concurrent use.
 type Gauge struct {
 	maxBacklog atomic.Int32
+	watcher    *watcher // nil unless it is the gauge of the process
 
 	mu          sync.Mutex
 	live, limit uint64
@@ -41,6 +42,14 @@ func (g *Gauge) Reading() (live, limit uint64) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.live, g.limit
+}
+
+// Refresh collects garbage if the heap has grown noticeably since the last collection, so that the reading is
+// current. Those collections take at most a tenth of the time.
+func (g *Gauge) Refresh() {
+	if g.watcher != nil {
+		g.watcher.refresh()
+	}
 }
 
 // Room returns how many bytes the heap can take over from other nodes. It is 0 if there is no limit.

@@ -22,6 +22,7 @@ func Memory() *Gauge {
 
 var processGauge = sync.OnceValue(func() *Gauge {
 	w := &watcher{root: os.DirFS("/")}
+	w.gauge.watcher = w
 	w.poll(0)
 	w.collected()
 	return &w.gauge
@@ -38,6 +39,9 @@ const (
 type watcher struct {
 	gauge Gauge
 	root  fs.FS
+
+	refreshMu   sync.Mutex
+	nextRefresh time.Time // when refresh may collect again
 
 	mu         sync.Mutex // keeps an older measurement from replacing a newer one
 	size       uint64     // of the container or machine; 0 if it is unknown
@@ -65,6 +69,18 @@ func (w *watcher) poll(before uint64) {
 		pause, collections = max(pause, 10*time.Since(start)), w.measure()
 	}
 	time.AfterFunc(pause, func() { w.poll(collections) })
+}
+
+// refresh implements [Gauge.Refresh].
+func (w *watcher) refresh() {
+	w.refreshMu.Lock()
+	defer w.refreshMu.Unlock()
+	_, limit := w.gauge.Reading()
+	if u, start := readUsage(), time.Now(); limit > 0 && u.allocated > u.live+limit/20 && start.After(w.nextRefresh) {
+		runtime.GC()
+		w.nextRefresh = start.Add(10 * time.Since(start))
+	}
+	w.measure()
 }
 
 func (w *watcher) readMachine() {
@@ -117,6 +133,7 @@ func remainder(limit, others uint64) uint64 { return max(limit-min(others, limit
 // usage holds the Go runtime's figures. All but collections are in bytes.
 type usage struct {
 	live, goal  uint64 // of the heap
+	allocated   uint64 // the heap's objects, including garbage
 	overhead    uint64 // stacks and the runtime's own structures
 	total       uint64 // what counts against the soft limit
 	softLimit   uint64
@@ -125,7 +142,7 @@ type usage struct {
 
 func readUsage() usage {
 	var u usage
-	var mapped, released, objects, unused, free uint64
+	var mapped, released, unused, free uint64
 	targets := map[string]*uint64{
 		"/gc/heap/live:bytes":                 &u.live,
 		"/gc/heap/goal:bytes":                 &u.goal,
@@ -133,7 +150,7 @@ func readUsage() usage {
 		"/gc/cycles/total:gc-cycles":          &u.collections,
 		"/memory/classes/total:bytes":         &mapped,
 		"/memory/classes/heap/released:bytes": &released,
-		"/memory/classes/heap/objects:bytes":  &objects,
+		"/memory/classes/heap/objects:bytes":  &u.allocated,
 		"/memory/classes/heap/unused:bytes":   &unused,
 		"/memory/classes/heap/free:bytes":     &free,
 	}
@@ -146,6 +163,6 @@ func readUsage() usage {
 		*targets[s.Name] = s.Value.Uint64()
 	}
 	u.total = mapped - released
-	u.overhead = u.total - objects - unused - free
+	u.overhead = u.total - u.allocated - unused - free
 	return u
 }

@@ -56,6 +56,21 @@ func TestProcessGaugeFillsAndClearsByItself(t *testing.T) {
 	awaitFull(t, g, false, func() {})
 }
 
+func TestRefreshCountsGrowthSinceTheLastCollection(t *testing.T) {
+	if t.Parallel(); !inOwnProcess(t) {
+		return
+	}
+	debug.SetGCPercent(-1)
+	debug.SetMemoryLimit(256 * mib)
+	g, held := Memory(), make([]byte, 64*mib)
+	before, _ := g.Reading()
+	g.Refresh()
+	if after, _ := g.Reading(); before >= 64*mib || after < 64*mib {
+		t.Errorf("got %d bytes before and %d after, want 64 MiB only after", before, after)
+	}
+	runtime.KeepAlive(held)
+}
+
 func TestResizeIsNoticedWithoutACollection(t *testing.T) {
 	if t.Parallel(); !inOwnProcess(t) {
 		return

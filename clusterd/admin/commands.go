@@ -51,6 +51,7 @@ func (h *Handler) leave(r *http.Request) (string, effect, error) {
 		if part := ringOf(h.node); part != nil && part.Ranges > 0 {
 			text += fmt.Sprintf("; its %d ring ranges are handed off only if they are in memory, so keep its directory until status reports no missing replicas", part.Ranges)
 		}
+		h.measureHeaps(r.Context())
 		o := h.briefSurvey(r.Context())
 		for _, risk := range h.overflowRisks(r.Context(), o, self) {
 			text += "; warning: " + risk

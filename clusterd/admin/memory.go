@@ -7,6 +7,9 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/pando-go/pando/actor/proclimit"
 	"github.com/pando-go/pando/clusterd"
@@ -32,6 +35,24 @@ func heapOf(n *clusterd.Node) *adminapi.Heap {
 		return &adminapi.Heap{Live: live, Room: gauge.Room()}
 	}
 	return nil
+}
+
+// measureHeaps precedes a survey for overflowRisks. A heap may have doubled since its last garbage collection. A
+// member that does not finish in time reports its former figures.
+func (h *Handler) measureHeaps(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	var asking errgroup.Group
+	asking.SetLimit(maxParallelReports)
+	for _, m := range h.node.View().Members {
+		if m.Reachable && len(m.Info.Kinds) > 0 {
+			asking.Go(func() error {
+				_, err := h.roundTrip(ctx, m.Address, relayedRequest{Method: http.MethodGet, Path: "/peers", MeasureHeap: true})
+				return err
+			})
+		}
+	}
+	_ = asking.Wait() // the survey reports the members that fail
 }
 
 // overflowRisks returns a risk if the other hosts lack the memory for a member's in-memory entities. The member

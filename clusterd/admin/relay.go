@@ -38,6 +38,8 @@ type (
 		Token  string // the header Authorization
 		// CheckNames makes the member look up the names that it needs, before it handles the request.
 		CheckNames bool
+		// MeasureHeap makes the member bring the figures of its heap up to date.
+		MeasureHeap bool
 		// MeasureStates asks for BytesToMove.
 		MeasureStates bool
 	}
@@ -176,6 +178,9 @@ func (h *Handler) handleRelayed(ctx context.Context, from string, raw []byte) ([
 	r.Header.Set("Authorization", q.Token)
 	if q.CheckNames {
 		h.monitor.names.run(ctx)
+	}
+	if q.MeasureHeap {
+		h.node.System().ServiceHandle().Memory().Refresh()
 	}
 	w := &recorder{header: http.Header{}, status: http.StatusOK}
 	h.relayMux.ServeHTTP(w, r)
