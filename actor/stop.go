@@ -19,8 +19,9 @@ import (
 //
 // An actor without children refuses later messages. One with children keeps handling messages until it and
 // all its descendants are idle, so the work that they give each other finishes, through a chain of up to 16
-// actors. Timers and messages that keep arriving or circulating do not count as work. Then its children stop,
-// all at once, and it still handles what they tell it from Stopped.
+// actors. Timers do not count as work. Neither do messages that keep arriving or circulating for more than a quarter
+// of a second without a backlog. Then its children stop, all at once, and it still handles what they tell
+// it from Stopped.
 //
 // If an actor has stashed messages, or asks that wait for [Go] or [AskThen], it runs its callbacks and timers
 // until five seconds pass in which none of those is finished. Stop returns an error if the actor or a

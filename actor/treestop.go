@@ -15,9 +15,11 @@ import (
 // not name its sender, and a tree may never come to rest, so the passes also end once they find nothing new.
 
 const (
-	// steadyTime is how long passes that find nothing new continue, up to maxPasses. They follow the work that
-	// visits an actor several times.
+	// steadyTime is how long passes continue that find nothing new, or that exceed maxPasses. They follow quick
+	// work that visits an actor several times, or takes many steps.
 	steadyTime = 250 * time.Millisecond
+	// maxQuickPasses ends the passes among handlers that take no time, as in virtual time.
+	maxQuickPasses = 1024
 	// floodMargin is by how many messages a backlog may more than double in one pass.
 	floodMargin = 1000
 	// maxFanOut is how many messages for its descendants one message to the root is taken to explain.
@@ -33,12 +35,13 @@ type treeStop struct {
 	waiters sync.Map      // *stopWaiter by the *core of each descendant that was checked
 	open    atomic.Int32  // the checks of this pass that have not ended
 	workers atomic.Uint64 // identifies the set of actors that have work in this pass: the sum of their hashes
-	backlog atomic.Bool   // one of them has had more messages than a steady load explains
+	backlog atomic.Int64  // the messages of those that have more than a steady load explains
 	stalled atomic.Bool   // callbacks have made no progress for drainTimeout
 
 	// Owned by the root.
 	ended       bool
 	earlier     []uint64  // the value of workers after each pass
+	peak        int64     // the highest backlog so far
 	idle        int       // the passes in a row without work; some mailboxes cannot be held, so one is no proof
 	steady      int       // the passes in a row that have found nothing new
 	steadySince time.Time // when the first of them began
@@ -136,8 +139,8 @@ var workerSeed = maphash.MakeSeed()
 
 func (t *treeStop) noteWork(c *core) {
 	t.workers.Add(maphash.Comparable(workerSeed, c))
-	if c.queue().UserMessageCount() > steadyQueue {
-		t.backlog.Store(true)
+	if n := c.queue().UserMessageCount(); n > steadyQueue {
+		t.backlog.Add(int64(n))
 	}
 }
 
@@ -180,19 +183,24 @@ func (t *treeStop) end() { t.ended, t.root.x.drain.admits = true, noMessages }
 // may be nil.
 func (t *treeStop) hasTraffic() bool { return t != nil && (t.handled > 0 || t.flooded) }
 
-// needsPass evaluates a pass. Work advances unless the same actors have had work in an earlier one, and none has a
-// backlog.
+// needsPass evaluates a pass. Work advances if this set of actors has not had work before, or has a backlog that has
+// stopped growing. One that keeps growing comes from senders that do not stop.
 func (t *treeStop) needsPass() bool {
 	workers := t.workers.Swap(0)
 	if t.idle++; workers != 0 {
 		t.idle = 0
 	}
-	if t.steady++; t.backlog.Swap(false) || !slices.Contains(t.earlier, workers) {
+	backlog := t.backlog.Swap(0)
+	isFinite := backlog > 0 && backlog <= t.peak+t.peak/8 // a scan may count a message twice as it moves on
+	t.peak = max(t.peak, backlog)
+	advances := isFinite || !slices.Contains(t.earlier, workers)
+	t.earlier = append(t.earlier, workers)
+	isLate := len(t.earlier) >= maxPasses
+	if t.steady++; advances && !isLate {
 		t.steady, t.steadySince = 0, time.Now()
 	}
-	t.earlier = append(t.earlier, workers)
-	isSteady := t.steady >= steadyPasses && time.Since(t.steadySince) >= steadyTime
-	return len(t.earlier) < maxPasses && t.idle < steadyPasses && !isSteady && !t.stalled.Load()
+	isSteady := (t.steady >= steadyPasses || isLate) && time.Since(t.steadySince) >= steadyTime
+	return len(t.earlier) < maxQuickPasses && t.idle < steadyPasses && !isSteady && !t.stalled.Load()
 }
 
 // leftWork reports whether work was lost during the passes. t may be nil.

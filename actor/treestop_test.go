@@ -205,6 +205,28 @@ func TestStopFinishesJobsThatVisitAPoolSeveralTimes(t *testing.T) {
 	}
 }
 
+func TestStopFinishesAQuickExchangeBetweenSiblings(t *testing.T) {
+	actortest.Run(t, func(k *actortest.Kit) {
+		var left atomic.Int64
+		left.Store(200)
+		parent := actortest.Spawn(k, parentOf(nil, func(c intContext) actor.Ref[int] {
+			var pair [2]actor.Ref[int]
+			for i := range pair {
+				pair[i] = spawnB(t, c, "", hooks{receive: func(intContext, int) {
+					if time.Sleep(time.Millisecond); left.Add(-1) > 0 {
+						pair[1-i].Tell(0)
+					}
+				}}.new)
+			}
+			return pair[0]
+		}))
+		parent.Tell(0)
+		if err := actor.Stop(soon(k), parent); err != nil || left.Load() != 0 {
+			k.Errorf("Stop returned %v with %d steps left, want nil and none", err, left.Load())
+		}
+	})
+}
+
 func TestStopReportsWorkThatASiblingDrops(t *testing.T) {
 	actortest.Run(t, func(k *actortest.Kit) {
 		parent := actortest.Spawn(k, parentOf(nil, func(c intContext) actor.Ref[int] {
@@ -247,10 +269,10 @@ func TestStopOfATreeThatNeverRests(t *testing.T) {
 	}{
 		"idle children":  {many(50_000, hooks{}), 0},
 		"tickers":        {many(100, ticker), 2 * time.Second},
-		"ping-pong":      {ring(2, 1, time.Millisecond), 40 * time.Millisecond},
+		"ping-pong":      {ring(2, 1, time.Millisecond), 300 * time.Millisecond},
 		"slow ping-pong": {ring(2, 1, time.Second), 8 * time.Second},
-		"large ring":     {ring(1000, 1, time.Millisecond), 40 * time.Millisecond},
-		"full ring":      {ring(10, 100, time.Millisecond), 300 * time.Millisecond},
+		"large ring":     {ring(1000, 1, time.Millisecond), 300 * time.Millisecond},
+		"full ring":      {ring(10, 100, time.Millisecond), 600 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
 			actortest.Run(t, func(k *actortest.Kit) {
@@ -272,6 +294,7 @@ func TestStopWhileMessagesKeepArriving(t *testing.T) {
 		limit time.Duration
 	}{
 		"half the capacity": {2 * time.Millisecond, nil, 300 * time.Millisecond},
+		"slight overload":   {800 * time.Microsecond, nil, 2 * time.Second},
 		"flood":             {100 * time.Microsecond, actor.ErrUnfinished, 15 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
