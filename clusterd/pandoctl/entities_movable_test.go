@@ -117,6 +117,8 @@ func TestEntityShowsMovableState(t *testing.T) {
 			{"board", "large", 0, []string{`\(93\d{4} more bytes\)`}},
 			{"board", "panic", 1, []string{"cannot read the state: panic: boom"}},
 			{"board", "error", 1, []string{"cannot read the state: .*Moody.*refused"}},
+			{"board", "cycle", 0, []string{`"Text": ?"cycle"`}},
+			{"board", "shared", 0, []string{`"Text": ?"shared"`, "!more bytes"}},
 			{"masked", "soup", 0, []string{`STATE\n  "masked"`, "!Text"}},
 			{"masked", "become", 0, []string{`STATE\n  "masked"`, "!Text"}},
 			{"slate", "soup", 0, []string{"embed sharding.Movable or implement sharding.Inspector", "!STATE"}},
