@@ -33,7 +33,7 @@
 // Comparison ignores the port of a net.Addr, durations, and counts such as "count" or "shards",
 // since these vary while one problem lasts. Lower levels always pass, since they record state changes.
 //
-// Long attributes are shortened; see [Shorten]. A blocked log delays callers by at most [WriteTimeout].
+// Long attributes are shortened; see [Shorten]. A blocked log delays callers by at most a second.
 //
 // There is nothing to close. A Logger may be used from several
 // goroutines, and its memory is bounded whatever is logged.

@@ -153,7 +153,7 @@ func TestBlockedLogDoesNotBlockCallers(t *testing.T) {
 		for i := range 2000 {
 			log.With("i", i).Info("member changed")
 		}
-		if took := time.Since(begun); took > proclimit.WriteTimeout {
+		if took := time.Since(begun); took > time.Second {
 			t.Errorf("it took %v", took)
 		}
 		last := ""

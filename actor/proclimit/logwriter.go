@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// WriteTimeout is how long a caller waits for a blocked log, such as a pipe that nobody reads.
+	// writeTimeout is how long a caller waits for a blocked log, such as a pipe that nobody reads.
 	// Later lines are buffered until the log accepts writes again.
-	WriteTimeout = time.Second
+	writeTimeout = time.Second
 
 	maxBuffered = 1000 // lines; later ones are left out
 )
@@ -18,7 +18,7 @@ const (
 // writer passes records to their handlers, and buffers them while the log is stalled.
 type writer struct {
 	mu       sync.Mutex
-	stalled  bool // a line has taken longer than WriteTimeout, or others wait behind it
+	stalled  bool // a line has taken longer than writeTimeout, or others wait behind it
 	buffered []bufferedRecord
 	dropped  uint64 // lines that did not fit into the buffer
 }
@@ -38,7 +38,7 @@ func (o *writer) write(ctx context.Context, to slog.Handler, r slog.Record) erro
 	select {
 	case err := <-done:
 		return err
-	case <-time.After(WriteTimeout):
+	case <-time.After(writeTimeout):
 	}
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -8,8 +8,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/pando-go/pando/actor/proclimit"
 )
 
 // Lines are JSON, and the level changes while the program runs.
@@ -38,8 +36,8 @@ func TestBlockedLogDoesNotPreventLeaving(t *testing.T) {
 		defer reader.Close()
 		begun := time.Now()
 		Logger(writer, false, new(slog.LevelVar)).Info("leaving")
-		if took := time.Since(begun); took > proclimit.WriteTimeout {
-			t.Errorf("it took %v, want at most %v", took, proclimit.WriteTimeout)
+		if took := time.Since(begun); took > time.Second {
+			t.Errorf("it took %v, want at most %v", took, time.Second)
 		}
 	})
 }
