@@ -80,10 +80,10 @@ groups:
     annotations:
       summary: "The cluster is still shutting down."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"
-  - alert: PandoNotFinalized
-    expr: pando_problems{code="not_finalized"} > 0
+  - alert: PandoFinalizationNeeded
+    expr: pando_problems{code="finalization_needed"} > 0
     for: 30m
-    labels: {severity: warning, code: not_finalized}
+    labels: {severity: warning, code: finalization_needed}
     annotations:
       summary: "The program uses a feature that does not work until the protocol version is finalized."
       description: "For details and the remedy, open a shell on the machine or pod of {{ $labels.instance }} and run: pandoctl status"

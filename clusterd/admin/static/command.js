@@ -21,7 +21,7 @@ const commands = {
 
 // The commands for the whole cluster, each with the code of the problem that calls for it.
 const clusterCommands = [
-  { name: "finalize", text: "Finalize the upgrade", needsData: true },
+  { name: "finalize", text: "Finalize the upgrade", problem: "finalization_needed", needsData: true },
   { name: "recover", text: "Recover from a lost quorum", problem: "quorum_lost" },
   { name: "yield", text: "Join another cluster", problem: "separate_cluster" },
   { name: "shutdown", text: "Stop the whole cluster" },

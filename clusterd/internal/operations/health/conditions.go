@@ -39,7 +39,7 @@ var (
 	NodeInTransition    = define("node_in_transition", Warning, 10*time.Minute, "A node is still joining or leaving.")
 	ViewPending         = define("view_pending", Warning, 5*time.Minute, "A membership change has not completed, so no other node can join or leave.")
 	ShuttingDown        = define("shutting_down", Warning, 10*time.Minute, "The cluster is still shutting down.")
-	NotFinalized        = define("not_finalized", Warning, 30*time.Minute, "The program uses a feature that does not work until the protocol version is finalized.")
+	FinalizationNeeded  = define("finalization_needed", Warning, 30*time.Minute, "The program uses a feature that does not work until the protocol version is finalized.")
 	CertificateExpiring = define("certificate_expiring", Warning, 15*time.Minute, "The certificate of a node, or of its CA, expires soon.")
 	CertificateExpired  = define("certificate_expired", Critical, 0, "The certificate of a node, or of its CA, has expired.")
 	ClockSkewed         = define("clock_skewed", Critical, time.Minute, "The clock of a node is far from the clocks of the other members.")

@@ -256,7 +256,7 @@ func TestRestartKeepsSharingBeforeFinalization(t *testing.T) {
 
 func asksToFinalize(n *clusterd.Node) bool {
 	return slices.ContainsFunc(health.Findings(n.System()), func(f health.Finding) bool {
-		return f.Condition == health.NotFinalized && strings.Contains(f.Text, "graph") && strings.Contains(f.Remedy, "pandoctl finalize")
+		return f.Condition == health.FinalizationNeeded && strings.Contains(f.Text, "graph") && strings.Contains(f.Remedy, "pandoctl finalize")
 	})
 }
 
