@@ -48,7 +48,7 @@ var jsonKeys = map[string]string{
 	"TopicStats":      "topic subscribers groups",
 	"Topics":          "topics subscriptions largest",
 	"Traffic":         "sent received sent_bytes received_bytes queued_bytes ack_latency_seconds",
-	"relayedRequest":  "Method Path Form Token CheckNames MeasureStates",
+	"relayedRequest":  "Method Path Form Token CheckNames MeasureHeap MeasureStates",
 	"relayedResponse": "Status Body BytesToMove",
 }
 
