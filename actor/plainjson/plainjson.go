@@ -14,7 +14,7 @@
 //     represent is a string of its Unix seconds, its nanoseconds and its offset.
 //
 // They leave three kinds of types to encoding/json, without these extensions: one with its own marshaler or
-// unmarshaler, a struct with a tag option whose meaning depends on the version of Go, and a type that CheckState
+// unmarshaler, a struct with the tag option embed, case or format or with a malformed one, and a type that CheckState
 // refuses.
 //
 // [AppendState] and [UnmarshalState] are for the states of in-memory entities, and also keep shared pointers, shared

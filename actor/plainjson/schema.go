@@ -131,7 +131,7 @@ func (b *schemaBuilder) addFields(s *schema, t reflect.Type, index []int, path s
 		known := f.setOptions(options)
 		flattened := declared.Anonymous && name == "" && inner.Kind() == reflect.Struct
 		f.stringified = f.quoted && isScalar(inner)
-		if !known || f.stringified && hasMethods(inner) || flattened && (options != "" || hasMethods(inner)) {
+		if !known || f.stringified && hasMethods(inner) || flattened && hasMethods(inner) {
 			s.custom = true // the meaning depends on the version of Go
 		}
 		s.members = append(s.members, f)
@@ -151,7 +151,7 @@ func (b *schemaBuilder) addFields(s *schema, t reflect.Type, index []int, path s
 	}
 }
 
-// setOptions reports whether it knows all options of a tag.
+// setOptions reports whether it knows the meaning of all options of a tag.
 func (f *field) setOptions(options string) bool {
 	if options == "" {
 		return true
@@ -164,8 +164,12 @@ func (f *field) setOptions(options string) bool {
 			f.omitEmpty = true
 		case "omitzero":
 			f.omitZero = true
-		default:
+		case "embed", "case", "format":
 			return false
+		default: // encoding/json ignores other words, such as inline
+			if option == "" || strings.ContainsFunc(option, func(r rune) bool { return r < 'a' || r > 'z' }) {
+				return false
+			}
 		}
 	}
 	return true

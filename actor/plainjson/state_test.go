@@ -491,3 +491,23 @@ func BenchmarkState(b *testing.B) {
 		}
 	}
 }
+
+func TestStateWithIgnoredTagOptionsKeepsItsSharing(t *testing.T) {
+	type Meta struct{ Name string }
+	type Labels struct{ Team string }
+	type game struct {
+		Meta    `json:",inline"`
+		*Labels `json:",omitempty"`
+		Seats   []*int `json:"seats,required"`
+		Turn    *int
+	}
+	seat := new(3)
+	data, err := plainjson.AppendState(nil, &game{Meta{"go"}, &Labels{"red"}, []*int{seat}, seat}, false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var got game
+	if _, err := plainjson.UnmarshalState(data, &got); err != nil || got.Name != "go" || got.Team != "red" || *got.Turn != 3 || got.Turn != got.Seats[0] {
+		t.Errorf("got %+v and %v from %q, want the state with Turn pointing to the seat", got, err, data)
+	}
+}
