@@ -144,6 +144,9 @@ func TestMentionedNamesExist(t *testing.T) {
 	proctest.LongOnly(t)
 	c := newChecker(t)
 	for _, page := range pages(t) {
+		if pageName(page) == oldCommitsPage {
+			continue
+		}
 		for _, m := range qualified.FindAllStringSubmatch(withoutBlocks(read(t, page)), -1) {
 			paths := c.named[m[1]]
 			if len(paths) > 0 && strings.HasPrefix(paths[0], module) && c.find(m[1], m[2]) == nil {
