@@ -498,7 +498,7 @@ func TestStateWithIgnoredTagOptionsKeepsItsSharing(t *testing.T) {
 	type game struct {
 		Meta    `json:",inline"`
 		*Labels `json:",omitempty"`
-		Seats   []*int `json:"seats,required"`
+		Seats   []*int `json:"seats,inline"`
 		Turn    *int
 	}
 	seat := new(3)

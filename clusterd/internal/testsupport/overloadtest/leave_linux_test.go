@@ -85,12 +85,15 @@ func startPageNode(t *testing.T, address, version string, seeds []string) *pageN
 	self, _ := os.Executable()
 	cmd := exec.Command(self, append([]string{version}, seeds...)...)
 	cmd.Env = []string{pageNodeVariable + "=" + address, fmt.Sprint("GOMEMLIMIT=", containerMiB*9/10, "MiB")}
-	log, logErr := os.Create(filepath.Join(t.TempDir(), "log"))
+	log, err := os.Create(filepath.Join(t.TempDir(), "log"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	defer log.Close()
 	cmd.Stderr, cmd.SysProcAttr = log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	in, inErr := cmd.StdinPipe()
 	out, outErr := cmd.StdoutPipe()
-	if err := errors.Join(logErr, inErr, outErr, cmd.Start()); err != nil {
+	if err := errors.Join(inErr, outErr, cmd.Start()); err != nil {
 		t.Fatal(err)
 	}
 	n := &pageNode{t: t, address: address, in: in, out: bufio.NewReader(out)}
