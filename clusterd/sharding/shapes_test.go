@@ -11,6 +11,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -378,12 +379,17 @@ func (s *shape) leave(nodes ...int) {
 			if s.faulty && (!s.rough || lastHost) {
 				leave = func() error { return s.Node(i).Leave(s.T.Context()) }
 			}
-			if err := leave(); err != nil {
+			if err := leave(); err != nil && !(s.faulty && isCausedByHandlers(err, lastHost)) {
 				s.T.Errorf("node %d leaves: %v", i, err)
 			}
 		})
 	}
 	wg.Wait()
+}
+
+// isCausedByHandlers reports whether a leave has failed as it must beside hanging or slow handlers.
+func isCausedByHandlers(err error, lastHost bool) bool {
+	return errors.Is(err, clusterd.ErrRemoved) || lastHost && strings.Contains(err.Error(), "have not finished their queued work")
 }
 
 // rest waits until all is where it belongs, and asks each entity what it has got.
